@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import kontiki.base.KubernetesVersion;
@@ -37,6 +38,7 @@ import kontiki.orchestrator.apiserver.admission.RuntimeClassAdmission;
 import kontiki.orchestrator.apiserver.admission.ServiceAccountAdmission;
 import kontiki.orchestrator.apiserver.admission.StorageObjectInUseProtection;
 import kontiki.orchestrator.apiserver.admission.TaintNodesByCondition;
+import kontiki.orchestrator.apiserver.admission.UnreadableRuleAdmission;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityAdmission;
 import kontiki.orchestrator.apiserver.admission.policy.MutatingPolicyAdmission;
@@ -90,6 +92,7 @@ final class AdmissionChainFactory {
     if (!settings.allowPrivileged()) {
       plugins.add(new PrivilegedContainerValidator());
     }
+    addUnreadableRuleChecks();
     add("NamespaceLifecycle", new NamespaceLifecycle(lookup("namespaces")));
     add("LimitRanger", new LimitRanger(resources.resourceNamed("limitranges")));
     add("ServiceAccount", new ServiceAccountAdmission(lookup("serviceaccounts")));
@@ -110,6 +113,21 @@ final class AdmissionChainFactory {
                 ::of,
             settings.configuration().limitedResources()));
     return new AdmissionChain(plugins);
+  }
+
+  private void addUnreadableRuleChecks() {
+    addRuleCheck("LimitRanger", "limitranges");
+    addRuleCheck("ResourceQuota", "resourcequotas");
+    for (String phase : List.of("Mutating", "Validating")) {
+      String resource = phase.toLowerCase(Locale.ROOT) + "%s.admissionregistration.k8s.io";
+      addRuleCheck(phase + "AdmissionWebhook", resource.formatted("webhookconfigurations"));
+      addRuleCheck(phase + "AdmissionPolicy", resource.formatted("admissionpolicies"));
+      addRuleCheck(phase + "AdmissionPolicy", resource.formatted("admissionpolicybindings"));
+    }
+  }
+
+  private void addRuleCheck(String plugin, String groupResource) {
+    add(plugin, new UnreadableRuleAdmission(resources.resourceNamed(groupResource)));
   }
 
   private void addPermissionChecks(Authorizer authorizer, RbacAuthorizer rbac) {

@@ -20,6 +20,7 @@ import kontiki.orchestrator.apiserver.bootstrap.ApiServerEndpointReconciler;
 import kontiki.orchestrator.apiserver.bootstrap.ExtensionAuthenticationPublisher;
 import kontiki.orchestrator.apiserver.bootstrap.ServiceCidrReconciler;
 import kontiki.orchestrator.apiserver.bootstrap.SystemObjectsInitializer;
+import kontiki.orchestrator.apiserver.bootstrap.UnreadableObjects;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaultsEnsurer;
 import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
@@ -93,11 +94,12 @@ public final class ApiServer implements AutoCloseable {
     FlowControlLoop.Maintenance maintenance =
         () -> {
           fileProblems.set(problems.get());
-          network.maintain();
-          flowObjects.maintain();
-          extensions.maintain();
-          handlers.authenticators.legacyTokens.maintain();
-          metricsTargets.publish(problems.get());
+          UnreadableObjects.skipIfNeededBy(network::maintain);
+          UnreadableObjects.skipIfNeededBy(flowObjects::maintain);
+          UnreadableObjects.skipIfNeededBy(extensions::maintain);
+          UnreadableObjects.skipIfNeededBy(handlers.authenticators.legacyTokens::maintain);
+          UnreadableObjects.skipIfNeededBy(() -> metricsTargets.publish(problems.get()));
+          core.decryptionRetrier.retrySome();
         };
     this.flowLoop =
         new FlowControlLoop(

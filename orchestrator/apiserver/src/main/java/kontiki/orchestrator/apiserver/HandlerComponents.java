@@ -23,6 +23,7 @@ import kontiki.orchestrator.apiserver.health.BackupMetrics;
 import kontiki.orchestrator.apiserver.health.CertificateMetrics;
 import kontiki.orchestrator.apiserver.health.ControlPlaneStatusRoutes;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
+import kontiki.orchestrator.apiserver.health.UnreadableObjectReport;
 import kontiki.orchestrator.apiserver.http.ApiServerAccessLog;
 import kontiki.orchestrator.apiserver.http.CacheSyncGate;
 import kontiki.orchestrator.apiserver.http.ComponentStatusRoutes;
@@ -184,7 +185,8 @@ final class HandlerComponents {
                 metricsTargets.podFacts(registry, kubelets),
                 new ControlPlaneStatusRoutes(
                     new DatastoreMemberReader(datastoreEndpoints, this::openDatastore),
-                    certificates),
+                    certificates,
+                    new UnreadableObjectReport(registry)),
                 new UsageHistoryRoutes(registry, kubelets),
                 new DeletedVolumeRoutes(registry, kubelets),
                 new LogSearchRoute(

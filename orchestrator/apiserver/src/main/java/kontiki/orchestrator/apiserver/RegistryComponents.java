@@ -17,6 +17,7 @@ import kontiki.orchestrator.apiserver.aggregation.FrontProxy;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer;
+import kontiki.orchestrator.apiserver.cache.DecryptionRetrier;
 import kontiki.orchestrator.apiserver.cache.StorageCompactor;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.definitions.CrdController;
@@ -55,6 +56,7 @@ final class RegistryComponents {
   final EncryptedStorage storage;
   final ServiceAllocator allocations;
   final WatchCacheUpdater feed;
+  final DecryptionRetrier decryptionRetrier;
   final WebhookClient webhookClient;
   final FrontProxy frontProxy;
   final EgressSelector egress;
@@ -94,6 +96,7 @@ final class RegistryComponents {
         ResourceRegistry.stored(catalog, BuiltinStrategies.all(new ServiceStrategy(allocations)));
     this.feed =
         new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
+    this.decryptionRetrier = new DecryptionRetrier(storage, feed);
     this.access = new AccessControlFactory(resources, storage);
     ServiceResolver addresses = new ServiceResolver(access.resourceNamed("services"));
     this.egress = configuration.egress();
@@ -171,7 +174,13 @@ final class RegistryComponents {
       String address,
       InstantSource clock) {
     return new ConfigReloaderGroup(address, clock)
-        .with("encryption", configuration.encryption(), storage::use)
+        .with(
+            "encryption",
+            configuration.encryption(),
+            settings -> {
+              storage.use(settings);
+              decryptionRetrier.retryAll();
+            })
         .with(
             "manifest_admission",
             configuration.admission().configuration().manifests(),

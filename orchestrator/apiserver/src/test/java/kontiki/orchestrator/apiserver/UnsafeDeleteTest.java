@@ -83,22 +83,4 @@ class UnsafeDeleteTest {
                   .containsExactly("good", "later"));
     }
   }
-
-  @ParameterizedTest
-  @ValueSource(strings = {WITHOUT_KEY, "not JSON"})
-  void anAdministratorCanDeleteWhatPreventsTheStart(String value) throws Exception {
-    store.create(KEY, value.getBytes(UTF_8), Storage.NO_TTL);
-    try (TestApiServer server =
-            TestApiServer.startWithoutWaiting(
-                directory, EtcdProcess.createPki(directory), store, TestApiServer.DEFAULT_ACCESS);
-        TestClient admin = new TestClient(server)) {
-      await().atMost(TIMEOUT).until(() -> admin.text("/readyz?verbose").contains("a value "));
-      assertThat(admin.text("/readyz?verbose")).doesNotContain("lost");
-      admin.as("dev").delete(LOST + UNSAFE).rejected(403);
-
-      admin.delete(LOST + UNSAFE).ok();
-
-      assertThat(server.server().awaitReady(TIMEOUT)).isTrue();
-    }
-  }
 }

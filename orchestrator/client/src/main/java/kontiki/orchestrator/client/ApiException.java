@@ -88,6 +88,11 @@ public final class ApiException extends RuntimeException {
     return code == 403;
   }
 
+  /** Returns whether a list includes an object that the API server cannot decrypt or decode. */
+  boolean isStoreReadError() {
+    return reason().equals("StoreReadError");
+  }
+
   /** Returns whether a create failed because the namespace is terminating. Do not retry it. */
   public boolean isNamespaceTerminating() {
     return code == 403 && hasCause("NamespaceTerminating");

@@ -72,7 +72,7 @@ public final class ElectedProcess {
         .ready(
             "informer-sync",
             () -> {
-              List<String> waiting = loops.views().waiting();
+              List<String> waiting = loops.views().delayingStart();
               return waiting.isEmpty()
                   ? Optional.empty()
                   : Optional.of("waiting for " + String.join(",", waiting));
@@ -95,8 +95,8 @@ public final class ElectedProcess {
     client.awaitServer();
     long startNanos = System.nanoTime();
     loops.views().start();
-    while (!loops.views().awaitSync(SYNC_LOG_INTERVAL)) {
-      String kinds = String.join(",", loops.views().waiting());
+    while (!loops.views().awaitReadableKinds(SYNC_LOG_INTERVAL)) {
+      String kinds = String.join(",", loops.views().delayingStart());
       LOG.warn("event=waiting server={} kinds={}", client.server(), kinds);
     }
     LOG.info("event=synced millis={}", (System.nanoTime() - startNanos) / 1_000_000);

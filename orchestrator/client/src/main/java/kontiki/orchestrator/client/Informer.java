@@ -203,6 +203,11 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return core.synced();
   }
 
+  /** Returns whether it cannot sync because the API server cannot read one of the objects. */
+  public boolean hasStoreReadError() {
+    return store.hasListError();
+  }
+
   /** Waits for {@link #hasSynced}. Returns false on timeout. */
   public boolean awaitSync(Duration timeout) throws InterruptedException {
     return synced.await(timeout.toNanos(), TimeUnit.NANOSECONDS);

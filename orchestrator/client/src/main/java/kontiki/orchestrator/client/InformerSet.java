@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
  */
 public final class InformerSet implements AutoCloseable {
   private static final Duration LATE_SYNC_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration READ_ERROR_POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** The scheduler and several controllers build their own state from the events of these. */
+  private static final Set<String> REQUIRED_RESOURCES = Set.of("pods", "nodes");
 
   private final ApiClient client;
   private final InstantSource clock;
@@ -93,6 +98,32 @@ public final class InformerSet implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /**
+   * Like {@link #awaitSync}, but does not wait for a kind that has an unreadable object, unless it
+   * is Pod or Node. See {@link Store} for what controllers get from such a kind.
+   */
+  boolean awaitReadableKinds(Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    for (Informer<?> informer : informers) {
+      while (delaysStart(informer) && !informer.awaitSync(READ_ERROR_POLL_INTERVAL)) {
+        if (System.nanoTime() - end >= 0) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Returns the names of the resources that {@link #awaitReadableKinds} waits for. */
+  List<String> delayingStart() {
+    return informers.stream().filter(InformerSet::delaysStart).map(Informer::name).toList();
+  }
+
+  private static boolean delaysStart(Informer<?> informer) {
+    return !informer.hasSynced()
+        && (!informer.hasStoreReadError() || REQUIRED_RESOURCES.contains(informer.name()));
   }
 
   /** Returns the names of the resources that have not synced yet. */

@@ -120,12 +120,16 @@ final class Reflector<T extends HasMetadata> {
     state = State.OPENING;
     backoff.reset();
     synced = true;
+    store.setListError(null);
   }
 
   void listFailed(ApiException failure, Instant now) {
     // If the continue token expired, the collection changes too fast to paginate: list it in one
     // request.
     listUnpaginated = failure.isGone();
+    if (!synced && failure.isStoreReadError()) {
+      store.setListError(failure);
+    }
     chunks.clear();
     continueToken = null;
     fail(failure, now);

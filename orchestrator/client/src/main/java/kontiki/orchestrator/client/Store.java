@@ -16,6 +16,10 @@ import org.slf4j.LoggerFactory;
  * An informer's indexed object cache. Only the informer's thread writes to it; any thread may read.
  * Returned objects are shared and must not be modified: copy them first with their builder or
  * {@link Json#copy}. Returned lists are snapshots.
+ *
+ * <p>Controllers start although the API server cannot list some kind because of an unreadable
+ * object. Reading that kind's store in a {@link WorkLoop} then throws the list's ApiException, so
+ * that no controller concludes that the objects do not exist.
  */
 public final class Store<T extends HasMetadata> {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
@@ -25,6 +29,7 @@ public final class Store<T extends HasMetadata> {
   private final Map<String, Map<String, Map<String, T>>> indexes = new LinkedHashMap<>();
   private final Map<String, UnreadableObject> unreadable = new LinkedHashMap<>();
   private @Nullable List<T> snapshot;
+  private volatile @Nullable ApiException listError;
 
   Store() {
     addIndex(Indexes.NAMESPACE, object -> List.of(namespace(object)));
@@ -59,6 +64,7 @@ public final class Store<T extends HasMetadata> {
   }
 
   public synchronized Optional<T> get(String key) {
+    requireListed();
     return Optional.ofNullable(byKey.get(key));
   }
 
@@ -68,6 +74,7 @@ public final class Store<T extends HasMetadata> {
 
   /** Returns a snapshot of all objects. The same list is returned until the store changes. */
   public synchronized List<T> list() {
+    requireListed();
     List<T> found = snapshot;
     if (found == null) {
       found = List.copyOf(byKey.values());
@@ -86,6 +93,7 @@ public final class Store<T extends HasMetadata> {
    * @throws IllegalArgumentException if the informer does not have that index
    */
   public synchronized List<T> byIndex(String index, String key) {
+    requireListed();
     Map<String, Map<String, T>> found = indexes.get(index);
     if (found == null) {
       throw new IllegalArgumentException(
@@ -124,7 +132,24 @@ public final class Store<T extends HasMetadata> {
   }
 
   public synchronized int size() {
+    requireListed();
     return byKey.size();
+  }
+
+  /** Sets the StoreReadError that prevents the first list, or null once that list is stored. */
+  void setListError(@Nullable ApiException error) {
+    listError = error;
+  }
+
+  boolean hasListError() {
+    return listError != null;
+  }
+
+  private void requireListed() {
+    ApiException error = listError;
+    if (error != null && WorkLoop.isReconciling()) {
+      throw error;
+    }
   }
 
   /** Stores an object and returns its previous version, or null. */

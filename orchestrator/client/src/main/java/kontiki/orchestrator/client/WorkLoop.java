@@ -23,6 +23,7 @@ public final class WorkLoop<K> implements AutoCloseable {
    */
   static final Duration STUCK_THRESHOLD = Duration.ofMinutes(5);
 
+  private static final ScopedValue<Boolean> RECONCILING = ScopedValue.newInstance();
   private static final Logger LOG = LoggerFactory.getLogger(WorkLoop.class);
 
   /** For this many retries, about a second, the cache may not have seen a deletion yet. */
@@ -88,10 +89,16 @@ public final class WorkLoop<K> implements AutoCloseable {
     return key.isPresent();
   }
 
+  /** Returns whether the current thread runs a loop's reconcile function. */
+  static boolean isReconciling() {
+    return RECONCILING.isBound();
+  }
+
   private void process(K key) throws InterruptedException {
     try (ProgressTracker progress = ProgressTracker.begin()) {
       inProgress.put(key, progress);
-      Duration requeueAfter = reconcile.reconcile(key);
+      Duration requeueAfter =
+          ScopedValue.where(RECONCILING, true).call(() -> reconcile.reconcile(key));
       queue.forget(key);
       if (requeueAfter != null) {
         queue.addAfter(key, requeueAfter.compareTo(MAX_DELAY) < 0 ? requeueAfter : MAX_DELAY);

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CtlProblemsTest {
   private static final String MERGE = "merge-patch";
 
+  private static final MemoryStorage STORE = new MemoryStorage();
+
   @TempDir static Path directory;
   private static TestApiServer server;
   private static TestClient admin;
@@ -37,7 +39,7 @@ class CtlProblemsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), STORE);
     admin = new TestClient(server);
     kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
     for (String namespace : List.of("shop", "quiet")) {
@@ -102,6 +104,24 @@ class CtlProblemsTest {
         .containsExactly("web-a", "web-b");
     assertThat(document.objects("causes")).hasSize(1);
     assertThat(document.objects("notChecked")).isEmpty();
+  }
+
+  @Test
+  void namesAnUnreadableObjectAndTheRequestThatDeletesIt() throws Exception {
+    String key = "/registry/core/secrets/quiet/bad";
+    String deletion =
+        "/api/v1/namespaces/quiet/secrets/bad?ignoreStoreReadErrorWithClusterBreakingPotential=true";
+    STORE.create(key, new byte[] {'?'}, MemoryStorage.NO_TTL);
+    admin.awaitCaches();
+    try {
+      assertThat(problems(kubeconfig, "-n quiet").text())
+          .contains("secret/bad in namespace quiet (critical, KontikiObjectUnreadable)", key)
+          .containsIgnoringWhitespaces("kubectl delete --raw '" + deletion + "'");
+      assertThat(problems(kubeconfig, "-n shop").text()).doesNotContain(key);
+    } finally {
+      admin.delete(deletion).ok();
+      admin.awaitCaches();
+    }
   }
 
   @Test

@@ -106,9 +106,9 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
 
   /** Reconciles once. Must not be called concurrently. */
   void maintain() {
-    renewLease();
-    write("endpoints", this::subsets);
-    write(SLICES, this::slice);
+    UnreadableObjects.skipIfNeededBy(this::renewLease);
+    UnreadableObjects.skipIfNeededBy(() -> write("endpoints", this::subsets));
+    UnreadableObjects.skipIfNeededBy(() -> write(SLICES, this::slice));
   }
 
   /** Returns the name of the Lease, in kube-system, of the API server with this address. */

@@ -37,10 +37,10 @@ public final class ServiceCidrReconciler {
 
   public void maintain() {
     ensureDefaultServiceCidr();
-    allocations.repairAddresses(registry.cache("services").all());
+    allocations.repairAddresses(registry.cache("services").snapshot(""));
     try {
       allocations.releaseLeakedPorts(
-          registry.reader().latest(registry.resource("services"), "").objects());
+          registry.reader().latestWithUnreadable(registry.resource("services"), ""));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -54,16 +54,18 @@ public final class SystemObjectsInitializer {
 
   public void run() throws InterruptedException {
     ParallelWrites.runAll(NAMESPACES, this::ensureNamespace);
-    ParallelWrites.runAll(policy.objects(), this::ensureRbacObject);
+    ParallelWrites.runAll(
+        policy.objects(),
+        object -> UnreadableObjects.skipIfNeededBy(() -> ensureRbacObject(object)));
     ensurePriorityClass(
         "system-cluster-critical",
         CLUSTER_CRITICAL,
         "must run in the cluster, but can be moved to another node if necessary");
     ensurePriorityClass(
         "system-node-critical", NODE_CRITICAL, "must not be moved from their current node");
-    allocations.repair(registry.reader().latest(registry.resource("services"), "").objects());
-    network.ensureDefaultServiceCidr();
-    ensureKubernetesService();
+    allocations.repair(registry.reader().latestWithUnreadable(registry.resource("services"), ""));
+    UnreadableObjects.skipIfNeededBy(network::ensureDefaultServiceCidr);
+    UnreadableObjects.skipIfNeededBy(this::ensureKubernetesService);
     LOG.info("bootstrap objects are in place");
   }
 
@@ -75,7 +77,9 @@ public final class SystemObjectsInitializer {
     StoredResource resource = registry.resource(groupResource);
     ResourceCall call =
         ResourceCall.internal(resource, namespace, ObjectMetadataAccessor.name(object));
-    return resource.cache().get(call.key()) == null && registry.createIfAbsent(call, object);
+    return resource.cache().get(call.key()) == null
+        && resource.cache().unreadable().get(call.key()) == null
+        && registry.createIfAbsent(call, object);
   }
 
   private void ensureNamespace(String name) {

@@ -12,6 +12,7 @@ import kontiki.orchestrator.api.tree.Interner;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.JsonSyntax;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -86,27 +87,25 @@ public final class CachedObject {
 
   /** Creates an object from its stored form, or throws {@link UndecodableValueException}. */
   public static CachedObject of(Storage.Entry entry, SelectorFieldExtractor index) {
-    byte[] stored;
+    if (entry.readError() != null) {
+      throw entry.readError();
+    }
     try {
-      stored = index.toServedForm(entry.value());
+      byte[] stored = index.toServedForm(entry.value());
+      int metadata = find(stored, METADATA, 0, stored.length);
+      if (metadata < 0) {
+        throw UndecodableValueException.notAnObject(entry);
+      }
+      int at = metadata + METADATA.length;
+      byte[] version = ascii("\"resourceVersion\":\"" + entry.revision() + "\",");
+      byte[] json = splice(stored, at, at, version);
+      // Responses copy these bytes, and the server's own controllers parse them later.
+      JsonSyntax.checkObject(json, JsonLimits.TRUSTED);
+      return new CachedObject(
+          entry.key(), entry.revision(), entry.createRevision(), json, metadata, index);
     } catch (TreeSyntaxException e) {
-      throw notAnObject(entry, e);
+      throw UndecodableValueException.notAnObject(entry);
     }
-    int metadata = find(stored, METADATA, 0, stored.length);
-    if (metadata < 0) {
-      throw notAnObject(entry, null);
-    }
-    int at = metadata + METADATA.length;
-    byte[] version = ascii("\"resourceVersion\":\"" + entry.revision() + "\",");
-    byte[] json = splice(stored, at, at, version);
-    return new CachedObject(
-        entry.key(), entry.revision(), entry.createRevision(), json, metadata, index);
-  }
-
-  private static UndecodableValueException notAnObject(
-      Storage.Entry entry, @Nullable Throwable cause) {
-    return new UndecodableValueException(
-        entry.key(), entry.revision(), "a value in the datastore is not an object", cause);
   }
 
   /** Returns the stored form: the same bytes without the resource version. */

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Watchers have no queues. Each is a {@link Cursor} into the shared history, so a slow watcher
  * costs nothing and blocks no other. A watcher that falls behind the history must relist.
+ *
+ * <p>If a key's value cannot be decrypted or decoded, the cache keeps the last readable version, if
+ * it had one, and lists the key under {@link #unreadable}. The server's own controllers and
+ * admission plugins go on with that version, but clients must not get it.
  */
 public final class WatchCache {
   /** The maximum number of events buffered while a newly added cache waits for its initial list. */
@@ -29,12 +34,14 @@ public final class WatchCache {
   private final HistoryCompressor compressor = new HistoryCompressor();
   private EventRingBuffer history = new EventRingBuffer(0);
   private volatile UsageByNamespace usage = new UsageByNamespace(List.of());
+  private volatile UnreadableValues unreadable;
   private long revision;
 
   /** The revision up to which the updater has applied all events. All its caches share it. */
   private AtomicLong appliedRevision = new AtomicLong();
 
   private long epoch;
+  private long unreadableEvents;
   private boolean synced;
   private boolean closed;
   private final List<Storage.Event> earlyEvents = new ArrayList<>();
@@ -47,10 +54,12 @@ public final class WatchCache {
   public WatchCache(String prefix, SelectorFieldExtractor index) {
     this.prefix = prefix;
     this.index = index;
+    this.unreadable = new UnreadableValues(prefix, List.of());
   }
 
   /** The state of the resource at one revision, in key order. */
-  public record Snapshot(List<CachedObject> objects, long revision) {}
+  public record Snapshot(
+      List<CachedObject> objects, long revision, List<UnreadableValue> unreadable) {}
 
   public String prefix() {
     return prefix;
@@ -60,17 +69,22 @@ public final class WatchCache {
     return index;
   }
 
+  public UnreadableValues unreadable() {
+    return unreadable;
+  }
+
   /** Replaces the contents with a complete list and invalidates all cursors. */
-  void reset(List<CachedObject> state, long atRevision) {
+  void reset(Snapshot state) {
     lock.lock();
     try {
       objects.clear();
-      for (CachedObject each : state) {
+      for (CachedObject each : state.objects()) {
         objects.put(each.key(), each);
       }
-      history = new EventRingBuffer(atRevision);
+      history = new EventRingBuffer(state.revision());
       usage = new UsageByNamespace(objects.values());
-      revision = atRevision;
+      unreadable = new UnreadableValues(prefix, state.unreadable());
+      revision = state.revision();
       epoch++;
       countChanges(1);
       synced = true;
@@ -86,7 +100,7 @@ public final class WatchCache {
    *
    * @return false if the event buffer overflowed and a new list is needed
    */
-  boolean initialize(List<CachedObject> state, long atRevision) {
+  boolean initialize(Snapshot state) {
     lock.lock();
     try {
       List<Storage.Event> since = List.copyOf(earlyEvents);
@@ -95,7 +109,7 @@ public final class WatchCache {
         return false;
       }
       long previousRevision = revision;
-      reset(state, atRevision);
+      reset(state);
       apply(since, previousRevision);
       return true;
     } finally {
@@ -122,14 +136,11 @@ public final class WatchCache {
    * @return the size of the versions that they replaced or deleted
    */
   long apply(List<Storage.Event> events, long upToRevision) {
-    List<CachedObject> parsed = new ArrayList<>(events.size());
+    List<DecodedEvent> decoded = new ArrayList<>(events.size());
     for (Storage.Event event : events) {
-      byte[] value = event.value();
-      if (value != null) {
-        var entry = new Storage.Entry(event.key(), value, event.revision(), event.createRevision());
-        parsed.add(CachedObject.of(entry, index));
-      }
+      decoded.add(DecodedEvent.of(event, index));
     }
+    List<UnreadableValue> newlyUnreadable = new ArrayList<>();
     List<CachedObject> outdated = new ArrayList<>();
     long obsoleteBytes = 0;
     lock.lock();
@@ -141,32 +152,17 @@ public final class WatchCache {
         revision = Math.max(revision, upToRevision);
         return 0;
       }
-      int nextParsed = 0;
-      for (Storage.Event event : events) {
+      for (DecodedEvent event : decoded) {
         if (event.revision() <= revision) {
-          nextParsed += event.isDeletion() ? 0 : 1;
           continue;
         }
-        if (event.isDeletion()) {
-          CachedObject last = objects.remove(event.key());
-          usage.replace(last, null);
-          if (last != null) {
-            CachedObject deleted = last.deletedAt(event.revision());
-            history.add(new WatchCacheEvent(WatchCacheEvent.Type.DELETED, deleted, deleted));
-            outdated.add(last);
-            outdated.add(deleted);
-            obsoleteBytes += last.size();
-          }
-        } else {
-          CachedObject current = parsed.get(nextParsed++);
-          CachedObject last = objects.put(event.key(), current);
-          usage.replace(last, current);
-          WatchCacheEvent.Type type =
-              last == null ? WatchCacheEvent.Type.ADDED : WatchCacheEvent.Type.MODIFIED;
-          history.add(new WatchCacheEvent(type, current, last));
-          if (last != null) {
-            outdated.add(last);
-            obsoleteBytes += last.size();
+        switch (event) {
+          case DecodedEvent.Written written -> obsoleteBytes += put(written.object(), outdated);
+          case DecodedEvent.Deleted deleted -> obsoleteBytes += remove(deleted, outdated);
+          case DecodedEvent.Unreadable failed -> {
+            unreadable.add(failed.value());
+            newlyUnreadable.add(failed.value());
+            unreadableEvents++;
           }
         }
       }
@@ -177,7 +173,44 @@ public final class WatchCache {
       lock.unlock();
     }
     outdated.forEach(compressor::add);
+    UnreadableValues.log(newlyUnreadable);
     return obsoleteBytes;
+  }
+
+  /** Returns the size of the replaced version. */
+  private int put(CachedObject current, List<CachedObject> outdated) {
+    CachedObject last = objects.put(current.key(), current);
+    usage.replace(last, current);
+    WatchCacheEvent.Type type =
+        last == null ? WatchCacheEvent.Type.ADDED : WatchCacheEvent.Type.MODIFIED;
+    history.add(new WatchCacheEvent(type, current, last));
+    var _ = unreadable.remove(current.key());
+    if (last == null) {
+      return 0;
+    }
+    outdated.add(last);
+    return last.size();
+  }
+
+  /** Returns the size of the deleted version. */
+  private int remove(DecodedEvent.Deleted event, List<CachedObject> outdated) {
+    CachedObject last = objects.remove(event.key());
+    boolean wasUnreadable = unreadable.remove(event.key());
+    if (last == null) {
+      if (wasUnreadable) {
+        // A client may still have the object, but there is no version for an event, so it must
+        // relist.
+        history = new EventRingBuffer(event.revision());
+        epoch++;
+      }
+      return 0;
+    }
+    usage.replace(last, null);
+    CachedObject deleted = last.deletedAt(event.revision());
+    history.add(new WatchCacheEvent(WatchCacheEvent.Type.DELETED, deleted, deleted));
+    outdated.add(last);
+    outdated.add(deleted);
+    return last.size();
   }
 
   ObjectSize usage(String namespace) {
@@ -278,7 +311,7 @@ public final class WatchCache {
               : objects
                   .subMap(from, true, from.substring(0, from.length() - 1) + '0', false)
                   .values();
-      return new Snapshot(List.copyOf(part), currentRevision());
+      return new Snapshot(List.copyOf(part), currentRevision(), unreadable.under(keySuffix));
     } finally {
       lock.unlock();
     }
@@ -348,7 +381,7 @@ public final class WatchCache {
   /** The result of polling a cursor. */
   public sealed interface PollResult {
     /**
-     * Changes in revision order; empty if the poll timed out.
+     * Changes in revision order; empty if the poll timed out, or a value became unreadable.
      *
      * @param revision all changes up to this revision have been delivered
      */
@@ -366,11 +399,13 @@ public final class WatchCache {
     private final long createdEpoch;
     private final long startRevision;
     private long next;
+    private long seenUnreadableEvents;
 
     private Cursor(long createdEpoch, long next, long startRevision) {
       this.createdEpoch = createdEpoch;
       this.next = next;
       this.startRevision = startRevision;
+      this.seenUnreadableEvents = unreadableEvents;
     }
 
     /** Waits for changes until the timeout. */
@@ -389,7 +424,8 @@ public final class WatchCache {
           if (next < history.next()) {
             return take();
           }
-          if (left <= 0) {
+          if (left <= 0 || seenUnreadableEvents != unreadableEvents) {
+            seenUnreadableEvents = unreadableEvents;
             return new PollResult.Changes(List.of(), Math.max(currentRevision(), startRevision));
           }
           left = changed.awaitNanos(left);

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.apiserver.cache;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
-import kontiki.orchestrator.apiserver.storage.UndecodableValueException;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>A dedicated thread populates the caches, and the watch's thread updates them. After a
  * disconnect, the watch resumes from the last revision seen. If that revision has been compacted,
  * the caches are reloaded and watchers must relist.
+ *
+ * <p>A value that cannot be read stops no cache: see {@link WatchCache#unreadable}.
  *
  * <p>The cache of namespaces is updated first, so it is never behind a RoleBinding or a watch event
  * that a request has seen.
@@ -63,6 +67,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   private final AtomicLong obsoleteBytes = new AtomicLong();
   private volatile boolean synced;
   private volatile boolean closed;
+  private volatile boolean isReloadWanted;
   private volatile @Nullable String problem = "the caches have not synced yet";
 
   /** Takes the caches of all resources. Each cache's prefix is the root plus two path segments. */
@@ -111,6 +116,20 @@ public final class WatchCacheUpdater implements AutoCloseable {
           List<WatchCache> left = known.stream().filter(each -> each != cache).toList();
           return left.isEmpty() ? null : left;
         });
+  }
+
+  /** Returns the keys of all resources whose values cannot be read, in key order. */
+  public List<UnreadableValue> unreadable() {
+    return cachesByPrefix.values().stream()
+        .flatMap(caches -> caches.getFirst().unreadable().under("").stream())
+        .sorted(Comparator.comparing(UnreadableValue::key))
+        .toList();
+  }
+
+  /** Reads all objects from the datastore again, in the background. Watchers must then relist. */
+  public void reload() {
+    isReloadWanted = true;
+    wake();
   }
 
   /** Drops the changes before a revision from the history of every cache. */
@@ -195,6 +214,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
     while (!closed) {
       try {
         if (!complete) {
+          isReloadWanted = false;
           KubeApiserverDataException.check(storage);
           listAll();
           complete = true;
@@ -204,13 +224,8 @@ public final class WatchCacheUpdater implements AutoCloseable {
         failures = 0;
       } catch (StorageException e) {
         problem = e.getMessage();
-        String key = e instanceof UndecodableValueException undecodable ? undecodable.key() : "";
-        // The watch cannot get past an undecodable value, even after that has been deleted.
-        complete = complete && (key.isEmpty() || !canRead(key));
         if (!closed && failures++ % FAILURES_PER_LOG_LINE == 0) {
-          String where = key.isEmpty() ? "" : " key=" + key;
-          LOG.warn(
-              "datastore watch failed retry_ms={}{} cause={}", retryMillis, where, e.getMessage());
+          LOG.warn("datastore watch failed retry_ms={} cause={}", retryMillis, e.getMessage());
         }
       } catch (KubeApiserverDataException e) {
         problem = e.getMessage();
@@ -223,15 +238,6 @@ public final class WatchCacheUpdater implements AutoCloseable {
         return;
       }
       retryMillis = Math.min(RETRY_MILLIS_MAX, retryMillis * 2);
-    }
-  }
-
-  private boolean canRead(String key) {
-    try {
-      var _ = storage.get(key);
-      return true;
-    } catch (StorageException e) {
-      return false;
     }
   }
 
@@ -256,20 +262,21 @@ public final class WatchCacheUpdater implements AutoCloseable {
             .flatMap(List::stream)
             .sorted(Comparator.comparing(cache -> !cache.prefix().equals(NAMESPACES)))
             .toList();
-    Map<WatchCache, List<CachedObject>> states = new HashMap<>();
+    Map<WatchCache, DecodedEntries> states = new HashMap<>();
+    caches.forEach(cache -> states.put(cache, new DecodedEntries(cache.index())));
     long at =
         storage.scan(
             ROOT,
             entry -> {
               for (WatchCache cache : cachesOf(entry.key())) {
-                states
-                    .computeIfAbsent(cache, each -> new ArrayList<>())
-                    .add(CachedObject.of(entry, cache.index()));
+                requireNonNull(states.get(cache)).add(entry);
               }
             });
     appliedRevision.set(0); // a restored datastore may have a lower revision
     for (WatchCache cache : caches) {
-      cache.reset(states.getOrDefault(cache, List.of()), at);
+      WatchCache.Snapshot state = requireNonNull(states.get(cache)).at(at);
+      UnreadableValues.log(state.unreadable());
+      cache.reset(state);
     }
     synced = true;
     advanceTo(at);
@@ -283,15 +290,15 @@ public final class WatchCacheUpdater implements AutoCloseable {
       register(cache);
       boolean complete;
       do {
-        List<CachedObject> state = new ArrayList<>();
-        SelectorFieldExtractor index = cache.index();
-        long at = storage.scan(cache.prefix(), entry -> state.add(CachedObject.of(entry, index)));
-        complete = cache.initialize(state, at);
+        DecodedEntries entries = new DecodedEntries(cache.index());
+        WatchCache.Snapshot state = entries.at(storage.scan(cache.prefix(), entries::add));
+        UnreadableValues.log(state.unreadable());
+        complete = cache.initialize(state);
       } while (!complete);
     }
   }
 
-  /** Waits for the next unsynced cache. Returns null when the watch has ended. */
+  /** Waits for the next unsynced cache. Returns null when the watch has ended or must end. */
   private @Nullable WatchCache nextPending(CompletableFuture<Storage.WatchEnd> end)
       throws InterruptedException {
     lock.lockInterruptibly();
@@ -300,7 +307,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
         if (pendingCaches.removeIf(WatchCache::hasSynced)) {
           advanced.signalAll();
         }
-        if (end.isDone()) {
+        if (end.isDone() || isReloadWanted) {
           return null;
         }
         if (!pendingCaches.isEmpty()) {
@@ -329,6 +336,9 @@ public final class WatchCacheUpdater implements AutoCloseable {
     try (watch) {
       problem = null;
       syncPendingUntil(end);
+      if (isReloadWanted && !end.isDone()) {
+        return false;
+      }
       return switch (end.get()) {
         case Storage.WatchEnd.Compacted compacted -> {
           LOG.warn(
@@ -339,9 +349,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
         case Storage.WatchEnd.Failed failed -> throw failed.cause();
       };
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof UndecodableValueException undecodable
-          ? undecodable
-          : new StorageException("failed to apply a datastore event: " + e.getCause(), e);
+      throw new StorageException("failed to apply a datastore event: " + e.getCause(), e);
     }
   }
 

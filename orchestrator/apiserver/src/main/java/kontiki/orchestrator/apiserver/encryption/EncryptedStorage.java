@@ -7,12 +7,13 @@ import kontiki.orchestrator.apiserver.reload.ReloadableReference;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import kontiki.orchestrator.apiserver.storage.UndecodableValueException;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a storage to encrypt values on write and decrypt them on read, according to the encryption
- * configuration. A value that cannot be decrypted is never skipped: it causes an error that names
- * its resource. Thread-safe.
+ * configuration. A value that cannot be decrypted is never skipped. Reading its key fails, while
+ * lists and watches return it with its {@link Entry#readError}. Thread-safe.
  */
 public final class EncryptedStorage implements Storage {
   private final Storage storage;
@@ -43,25 +44,39 @@ public final class EncryptedStorage implements Storage {
     return encryption.get().keyringFor(key).encrypt(key, value);
   }
 
-  private byte[] decrypt(String key, byte[] value, long revision) {
+  /** Throws only if a KMS plugin is unavailable, which says nothing about the value. */
+  private Entry tryDecrypt(Entry entry) {
+    String key = entry.key();
     try {
-      return encryption.get().keyringFor(key).decrypt(key, value);
+      byte[] value = encryption.get().keyringFor(key).decrypt(key, entry.value());
+      return new Entry(key, value, entry.revision(), entry.createRevision());
     } catch (StorageException e) {
-      throw KmsClient.isOutage(e)
-          ? e
-          : new UndecodableValueException(
-              key, revision, String.valueOf(e.getMessage()), e.getCause());
+      if (KmsClient.isOutage(e)) {
+        throw e;
+      }
+      var error =
+          new UndecodableValueException(
+              entry, UnreadableValue.Step.DECRYPTION, String.valueOf(e.getMessage()), e.getCause());
+      return new Entry(key, new byte[0], entry.revision(), entry.createRevision(), error);
     }
   }
 
   private @Nullable Entry decrypt(@Nullable Entry entry) {
-    return entry == null
-        ? null
-        : new Entry(
-            entry.key(),
-            decrypt(entry.key(), entry.value(), entry.revision()),
-            entry.revision(),
-            entry.createRevision());
+    Entry decrypted = entry == null ? null : tryDecrypt(entry);
+    if (decrypted != null && decrypted.readError() != null) {
+      throw decrypted.readError();
+    }
+    return decrypted;
+  }
+
+  private Event decrypt(Event event) {
+    Entry stored = event.entry();
+    if (stored == null) {
+      return event;
+    }
+    Entry entry = tryDecrypt(stored);
+    return new Event(
+        entry.key(), entry.value(), entry.revision(), entry.createRevision(), entry.readError());
   }
 
   private WriteResult decrypt(WriteResult result) {
@@ -72,7 +87,11 @@ public final class EncryptedStorage implements Storage {
 
   @Override
   public WriteResult create(String key, byte[] value, int ttlSeconds) {
-    return decrypt(storage.create(key, encrypt(key, value), ttlSeconds));
+    WriteResult result = storage.create(key, encrypt(key, value), ttlSeconds);
+    // The key is taken, whether or not its value can be read.
+    return result instanceof WriteResult.Conflict(Entry current) && current != null
+        ? new WriteResult.Conflict(tryDecrypt(current))
+        : result;
   }
 
   @Override
@@ -104,13 +123,13 @@ public final class EncryptedStorage implements Storage {
   @Override
   public Page list(String prefix, String startAfter, String last, int limit, long revision) {
     Page page = storage.list(prefix, startAfter, last, limit, revision);
-    List<Entry> entries = page.entries().stream().map(this::decrypt).toList();
+    List<Entry> entries = page.entries().stream().map(this::tryDecrypt).toList();
     return new Page(entries, page.revision(), page.remaining());
   }
 
   @Override
   public long scan(String prefix, Consumer<Entry> each) {
-    return storage.scan(prefix, entry -> each.accept(decrypt(entry)));
+    return storage.scan(prefix, entry -> each.accept(tryDecrypt(entry)));
   }
 
   @Override
@@ -139,7 +158,7 @@ public final class EncryptedStorage implements Storage {
     encryption.close();
   }
 
-  /** Decrypts watch events, and fails the watch at the first value that cannot be decrypted. */
+  /** Decrypts watch events, and fails the watch if a KMS plugin is unavailable. */
   private final class DecryptingListener implements Listener {
     private final Listener listener;
     private boolean failed;
@@ -156,15 +175,7 @@ public final class EncryptedStorage implements Storage {
       List<Event> decrypted = new ArrayList<>(events.size());
       try {
         for (Event event : events) {
-          byte[] value = event.value();
-          decrypted.add(
-              value == null
-                  ? event
-                  : new Event(
-                      event.key(),
-                      decrypt(event.key(), value, event.revision()),
-                      event.revision(),
-                      event.createRevision()));
+          decrypted.add(decrypt(event));
         }
       } catch (StorageException e) {
         failed = true;

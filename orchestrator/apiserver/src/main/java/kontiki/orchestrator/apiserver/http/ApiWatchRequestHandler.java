@@ -11,6 +11,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.UnreadableValues;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCache.PollResult;
 import kontiki.orchestrator.apiserver.cache.WatchCacheEvent;
@@ -74,6 +75,7 @@ final class ApiWatchRequestHandler {
 
   void run(RandomGenerator random) throws IOException, InterruptedException {
     InitialState start = initialState();
+    requireReadable();
     try (WatchEventSink out =
         WatchEventSink.begin(request, format.media(), start.sendInitialEventsEnd())) {
       Thread watcher = Thread.currentThread();
@@ -88,6 +90,15 @@ final class ApiWatchRequestHandler {
           throw e;
         }
       }
+    }
+  }
+
+  /** Fails the watch while an object that it could include cannot be read. */
+  private void requireReadable() {
+    UnreadableValues unreadable = call.resource().cache().unreadable();
+    if (!unreadable.isEmpty()) {
+      String keyPrefix = call.namespace().isEmpty() ? "" : call.namespace() + "/";
+      call.resource().requireReadable(unreadable.under(keyPrefix), request.info().name());
     }
   }
 
@@ -126,16 +137,19 @@ final class ApiWatchRequestHandler {
     if (initial || (!initialGiven && revision == 0)) {
       WatchCache.Snapshot snapshot;
       if (version.isEmpty()) {
-        snapshot = reader.latest(call.resource(), call.namespace());
+        snapshot = reader.latestWithUnreadable(call.resource(), call.namespace());
       } else {
         reader.awaitRevision(revision);
         snapshot = cache.snapshot(keyPrefix);
       }
+      call.resource().requireReadable(snapshot.unreadable(), request.info().name());
       return new InitialState(snapshot.objects(), snapshot.revision(), initial && bookmarks);
     }
     if (version.isEmpty()) {
       return new InitialState(
-          List.of(), reader.latest(call.resource(), call.namespace()).revision(), false);
+          List.of(),
+          reader.latestWithUnreadable(call.resource(), call.namespace()).revision(),
+          false);
     }
     // Resource version 0 allows any starting point, so use the current one.
     long from = revision == 0 ? cache.snapshot(keyPrefix).revision() : revision;
@@ -162,6 +176,7 @@ final class ApiWatchRequestHandler {
     request.markInitialized();
     long nextBookmark = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BOOKMARK_MILLIS);
     while (true) {
+      requireReadable();
       long now = System.nanoTime();
       if (now >= deadline) {
         finalBookmark(out);

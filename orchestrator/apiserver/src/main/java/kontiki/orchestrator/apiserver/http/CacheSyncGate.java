@@ -5,7 +5,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
@@ -44,19 +43,8 @@ public final class CacheSyncGate {
     }
   }
 
-  /**
-   * An undecodable object keeps the caches from syncing, so its deletion cannot wait. That request
-   * skips admission anyway, and RBAC grants nothing without the caches.
-   */
   private static boolean isExempt(ApiRequest request) {
-    RequestInfo info = request.info();
-    return EXEMPT_PATHS.matcher(info.path()).matches()
-        || (info.resourceRequest()
-            && info.verb().equals("delete")
-            && info.subresource().isEmpty()
-            && ResourceCatalog.builtin().byPlural(info.group(), info.version(), info.resource())
-                != null
-            && UnsafeDeleteRoute.isInQuery(request));
+    return EXEMPT_PATHS.matcher(request.info().path()).matches();
   }
 
   private boolean awaitSync() throws InterruptedException {

@@ -24,6 +24,7 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import kontiki.orchestrator.apiserver.storage.ObjectTooLargeException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
+import kontiki.orchestrator.apiserver.storage.UndecodableValueException;
 import kontiki.orchestrator.apiserver.tracing.RequestTracer;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
@@ -126,6 +127,8 @@ public final class HandlerChain implements HttpHandler {
       reject(request, ApiErrors.badRequest(String.valueOf(e.getMessage())));
     } catch (ObjectTooLargeException e) {
       reject(request, ApiErrors.tooLarge(String.valueOf(e.getMessage())));
+    } catch (UndecodableValueException e) {
+      reject(request, ApiErrors.internal(e.value().message()));
     } catch (StorageException e) {
       LOG.warn("storage error request={} error={}", request.id(), e.getMessage());
       reject(request, ApiErrors.unavailable(String.valueOf(e.getMessage())));

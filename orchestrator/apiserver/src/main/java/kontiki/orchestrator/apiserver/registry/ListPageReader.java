@@ -9,6 +9,7 @@ import kontiki.orchestrator.apiserver.registry.ObjectReader.ObjectList;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.storage.RevisionCompactedException;
 import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.storage.UndecodableValueException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,9 @@ final class ListPageReader {
       } while (hasMore && !isFull());
     } catch (RevisionCompactedException e) {
       throw ApiErrors.expiredContinue(new ContinueToken(0, start, null).encode());
+    } catch (UndecodableValueException e) {
+      throw ApiErrors.storeReadError(
+          resource.type().group(), resource.type().plural(), List.of(e.value()));
     }
     return hasMore
         ? new ObjectList(

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
@@ -127,18 +126,14 @@ public final class ObjectDeleter {
   }
 
   private long undecodableRevision(ResourceCall call) {
-    long revision = 0;
     try {
       Storage.Entry entry = storage.get(call.key()).entry();
       if (entry == null) {
         throw call.notFound();
       }
-      revision = entry.revision();
-      var _ = CachedObject.of(entry, call.resource().cache().index()).tree();
+      var _ = CachedObject.of(entry, call.resource().cache().index());
     } catch (UndecodableValueException e) {
       return e.revision();
-    } catch (TreeSyntaxException e) {
-      return revision;
     }
     throw ApiErrors.conflict(
         call.type().group(),

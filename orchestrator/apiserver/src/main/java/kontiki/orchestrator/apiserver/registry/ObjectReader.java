@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.registry;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -10,6 +11,8 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.storage.FutureRevisionException;
 import kontiki.orchestrator.apiserver.storage.RevisionCompactedException;
 import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.storage.UndecodableValueException;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +60,10 @@ public final class ObjectReader {
     if (!resourceVersion.isEmpty()) {
       long requested = ResourceVersions.parse(resourceVersion);
       awaitRevision(requested);
+      UnreadableValue unreadable = call.resource().cache().unreadable().get(key);
+      if (unreadable != null) {
+        throw ApiErrors.internal(unreadable.message());
+      }
       CachedObject cached = call.resource().cache().get(key);
       if (cached != null) {
         return cached;
@@ -70,8 +77,19 @@ public final class ObjectReader {
     return parse(call.resource(), entry);
   }
 
-  /** Returns the most recent state of a resource, optionally limited to one namespace. */
+  /**
+   * Returns the most recent state of a resource, optionally limited to one namespace. Throws
+   * StatusException if one of its objects cannot be read.
+   */
   public WatchCache.Snapshot latest(StoredResource resource, String namespace)
+      throws InterruptedException {
+    WatchCache.Snapshot snapshot = latestWithUnreadable(resource, namespace);
+    resource.requireReadable(snapshot.unreadable(), "");
+    return snapshot;
+  }
+
+  /** Like {@link #latest}, but the caller must handle the snapshot's unreadable values. */
+  public WatchCache.Snapshot latestWithUnreadable(StoredResource resource, String namespace)
       throws InterruptedException {
     long revision = storage.currentRevision();
     String namespacePrefix = namespace.isEmpty() ? "" : namespace + "/";
@@ -82,7 +100,7 @@ public final class ObjectReader {
     }
     // The revision advanced because of keys that are not watched, or the feed is lagging.
     Storage.Page page = storage.list(resource.prefix() + namespacePrefix, "", 0, revision);
-    return new WatchCache.Snapshot(parse(resource, page.entries()), page.revision());
+    return parse(resource, page.entries(), page.revision());
   }
 
   /** Waits until the caches have reached a revision. */
@@ -117,6 +135,7 @@ public final class ObjectReader {
           .read(filter, listScope(call, options));
     }
     WatchCache.Snapshot snapshot = snapshot(call, options);
+    call.resource().requireReadable(snapshot.unreadable(), options.name());
     List<CachedObject> matching = matching(snapshot.objects(), filter, options);
     boolean ignoresLimit = options.resourceVersion().equals("0");
     int limit =
@@ -148,7 +167,7 @@ public final class ObjectReader {
     StoredResource resource = call.resource();
     String version = options.resourceVersion();
     if (version.isEmpty()) {
-      return latest(resource, call.namespace());
+      return latestWithUnreadable(resource, call.namespace());
     }
     long requested = ResourceVersions.parseForList(version);
     boolean exact =
@@ -171,7 +190,7 @@ public final class ObjectReader {
           single
               ? storage.list(prefix + name, "", prefix + name, 0, revision)
               : storage.list(prefix, "", 0, revision);
-      return new WatchCache.Snapshot(parse(resource, page.entries()), revision);
+      return parse(resource, page.entries(), revision);
     } catch (RevisionCompactedException e) {
       throw ApiErrors.expired("The resourceVersion for the provided list is too old.");
     } catch (FutureRevisionException e) {
@@ -192,14 +211,24 @@ public final class ObjectReader {
     return key.substring(resource.prefix().length());
   }
 
-  private static List<CachedObject> parse(StoredResource resource, List<Storage.Entry> entries) {
-    return entries.stream().map(entry -> parse(resource, entry)).toList();
+  private static WatchCache.Snapshot parse(
+      StoredResource resource, List<Storage.Entry> entries, long revision) {
+    List<CachedObject> objects = new ArrayList<>(entries.size());
+    List<UnreadableValue> unreadable = new ArrayList<>();
+    for (Storage.Entry entry : entries) {
+      try {
+        objects.add(parse(resource, entry));
+      } catch (UndecodableValueException e) {
+        unreadable.add(e.value());
+      }
+    }
+    return new WatchCache.Snapshot(objects, revision, unreadable);
   }
 
   /** Parses an entry, reusing the cached object if it has the same revision. */
   static CachedObject parse(StoredResource resource, Storage.Entry entry) {
     CachedObject cached = resource.cache().get(entry.key());
-    return cached != null && cached.revision() == entry.revision()
+    return cached != null && entry.readError() == null && cached.revision() == entry.revision()
         ? cached
         : CachedObject.of(entry, resource.cache().index());
   }

@@ -21,6 +21,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
@@ -197,9 +198,9 @@ public final class ServiceAllocator {
   }
 
   /** Repairs the IP allocations and restores missing port allocations, given all Services. */
-  public void repair(List<CachedObject> services) {
+  public void repair(WatchCache.Snapshot services) {
     repairAddresses(services);
-    for (CachedObject each : services) {
+    for (CachedObject each : services.objects()) {
       byte[] owner = (each.namespace() + "/" + each.name()).getBytes(StandardCharsets.UTF_8);
       portKeys(each).forEach(key -> storage.create(key, owner, Storage.NO_TTL));
     }
@@ -211,9 +212,12 @@ public final class ServiceAllocator {
    *
    * @param services all Services
    */
-  public void releaseLeakedPorts(List<CachedObject> services) {
+  public void releaseLeakedPorts(WatchCache.Snapshot services) {
+    if (!services.unreadable().isEmpty()) {
+      return; // An unreadable Service may use any port.
+    }
     Set<String> used =
-        services.stream().flatMap(ServiceAllocator::portKeys).collect(Collectors.toSet());
+        services.objects().stream().flatMap(ServiceAllocator::portKeys).collect(Collectors.toSet());
     Instant now = clock.instant();
     Map<Long, Instant> unused = new HashMap<>();
     for (Storage.Entry entry : storage.list(PORT_PREFIX, "", 0, 0).entries()) {
@@ -232,9 +236,9 @@ public final class ServiceAllocator {
    * Repairs only the IP allocations, and is safe while Services are being created and deleted.
    * IPAddress objects not created by an API server are ignored.
    */
-  public void repairAddresses(List<CachedObject> services) {
+  public void repairAddresses(WatchCache.Snapshot services) {
     Set<String> used = new HashSet<>();
-    for (CachedObject each : services) {
+    for (CachedObject each : services.objects()) {
       for (String address : each.tree().ensureObject("spec").strings("clusterIPs")) {
         boolean missing = IpAddresses.isAddress(address) && !ranges.isAllocated(address);
         if (missing && allocateAddress(address, each.namespace(), each.name())) {
@@ -242,6 +246,9 @@ public final class ServiceAllocator {
         }
         used.add(address);
       }
+    }
+    if (!services.unreadable().isEmpty()) {
+      return; // An unreadable Service may use any address.
     }
     String cutoff = Timestamps.seconds(clock.instant().minus(LEAK_GRACE_PERIOD));
     for (CachedObject each : ranges.addresses()) {

@@ -3,7 +3,9 @@ package kontiki.orchestrator.apiserver.registry;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.storage.UndecodableValueException;
 
 /**
  * The storage encoding of objects: compact JSON that starts with kind, apiVersion and metadata, and
@@ -34,9 +36,16 @@ public final class StorageCodec {
     return Json.write(ordered);
   }
 
-  /** Decodes an entry into a new tree that includes its resource version. */
+  /**
+   * Decodes an entry into a new tree that includes its resource version, or throws {@link
+   * UndecodableValueException}.
+   */
   public static JsonObject decode(Storage.Entry entry) {
-    return withRevision(Json.parseObject(entry.value(), JsonLimits.TRUSTED), entry.revision());
+    try {
+      return withRevision(Json.parseObject(entry.value(), JsonLimits.TRUSTED), entry.revision());
+    } catch (TreeSyntaxException e) {
+      throw UndecodableValueException.notAnObject(entry);
+    }
   }
 
   public static JsonObject withRevision(JsonObject object, long revision) {

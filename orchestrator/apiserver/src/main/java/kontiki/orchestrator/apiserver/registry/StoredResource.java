@@ -12,6 +12,7 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,24 @@ public record StoredResource(
                 new FieldSelector.Term(
                     SelectableFields.storedName(version, term.field()), term.equal(), term.value()))
             .toList());
+  }
+
+  /**
+   * Fails a list or watch that includes an unreadable value.
+   *
+   * @param name the only name that the request selects; empty for any
+   */
+  public void requireReadable(List<UnreadableValue> unreadable, String name) {
+    if (unreadable.isEmpty()) {
+      return;
+    }
+    List<UnreadableValue> included =
+        unreadable.stream()
+            .filter(one -> name.isEmpty() || one.key().endsWith("/" + name))
+            .toList();
+    if (!included.isEmpty()) {
+      throw ApiErrors.storeReadError(type.group(), type.plural(), included);
+    }
   }
 
   public StatusException notFound(String name) {

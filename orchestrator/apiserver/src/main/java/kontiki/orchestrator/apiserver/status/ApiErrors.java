@@ -4,6 +4,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 
 /**
  * Creates Kubernetes API errors with the codes, reasons and messages that clients expect (see
@@ -16,6 +17,9 @@ public final class ApiErrors {
    * Status metadata.
    */
   public static final String CONTINUE = "continue";
+
+  /** As in kube-apiserver. */
+  private static final int MAX_UNREADABLE_CAUSES = 100;
 
   private ApiErrors() {}
 
@@ -211,6 +215,36 @@ public final class ApiErrors {
 
   public static StatusException unavailable(String message) {
     return new StatusException(503, "ServiceUnavailable", message);
+  }
+
+  /** A list or watch includes objects that cannot be decrypted or decoded. */
+  public static StatusException storeReadError(
+      String group, String resource, List<UnreadableValue> values) {
+    JsonArray causes = new JsonArray();
+    List<UnreadableValue> named = values.subList(0, Math.min(values.size(), MAX_UNREADABLE_CAUSES));
+    for (UnreadableValue value : named) {
+      causes.append(
+          JsonObject.of(
+              "reason",
+              "UnexpectedServerResponse",
+              "message",
+              value.message(),
+              "field",
+              value.key()));
+    }
+    if (named.size() == MAX_UNREADABLE_CAUSES) {
+      causes.append(
+          JsonObject.of(
+              "reason", "FieldValueTooMany", "message", "too many errors, the list is truncated"));
+    }
+    String message =
+        "failed to read one or more %s from the storage: %s%s"
+            .formatted(
+                qualified(group, resource),
+                named.getFirst().message(),
+                named.size() > 1 ? " (and " + (named.size() - 1) + " more)" : "");
+    return new StatusException(
+        500, "StoreReadError", message, details("list", group, resource).put("causes", causes));
   }
 
   /** A backend sent a response that cannot be forwarded. */

@@ -21,8 +21,22 @@ public interface Storage extends AutoCloseable {
   /** The page size that {@link #scan} uses when it reads in pages. */
   int SCAN_PAGE = 2_000;
 
-  /** One stored value, the revision of its last write, and the revision that created its key. */
-  record Entry(String key, byte[] value, long revision, long createRevision) {
+  /**
+   * One stored value, the revision of its last write, and the revision that created its key.
+   *
+   * @param readError why the value cannot be decrypted, in which case it is empty. Only reads of
+   *     several keys return such an entry, so that one value does not hide the others.
+   */
+  record Entry(
+      String key,
+      byte[] value,
+      long revision,
+      long createRevision,
+      @Nullable UndecodableValueException readError) {
+    public Entry(String key, byte[] value, long revision, long createRevision) {
+      this(key, value, revision, createRevision, null);
+    }
+
     /** Creates the first version of a key. */
     public Entry(String key, byte[] value, long revision) {
       this(key, value, revision, revision);
@@ -62,8 +76,21 @@ public interface Storage extends AutoCloseable {
     record Conflict(@Nullable Entry current) implements WriteResult {}
   }
 
-  /** A change to one key. A deletion has no value, and its createRevision has no meaning. */
-  record Event(String key, byte @Nullable [] value, long revision, long createRevision) {
+  /**
+   * A change to one key. A deletion has no value, and its createRevision has no meaning.
+   *
+   * @param readError as in {@link Entry}
+   */
+  record Event(
+      String key,
+      byte @Nullable [] value,
+      long revision,
+      long createRevision,
+      @Nullable UndecodableValueException readError) {
+    public Event(String key, byte @Nullable [] value, long revision, long createRevision) {
+      this(key, value, revision, createRevision, null);
+    }
+
     /** Creates the event of a creation or deletion. */
     public Event(String key, byte @Nullable [] value, long revision) {
       this(key, value, revision, revision);
@@ -71,6 +98,11 @@ public interface Storage extends AutoCloseable {
 
     public boolean isDeletion() {
       return value == null;
+    }
+
+    /** Returns the key's new state, or null for a deletion. */
+    public @Nullable Entry entry() {
+      return value == null ? null : new Entry(key, value, revision, createRevision, readError);
     }
   }
 

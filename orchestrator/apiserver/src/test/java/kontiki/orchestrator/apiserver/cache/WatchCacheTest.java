@@ -50,7 +50,7 @@ class WatchCacheTest {
 
   @Test
   void objectCarriesItsRevision() {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     apply(event("a", 11, false));
     CachedObject object = cache.snapshot("x/").objects().getFirst();
     assertThat(new String(object.json(), StandardCharsets.UTF_8))
@@ -63,7 +63,7 @@ class WatchCacheTest {
 
   @Test
   void deletedObjectHasLastStateAndDeletionRevision() {
-    cache.reset(List.of(), 9);
+    cache.reset(new WatchCache.Snapshot(List.of(), 9, List.of()));
     apply(event("a", 10, false));
     CachedObject last = cache.snapshot("x/").objects().getFirst();
     CachedObject deleted = last.deletedAt(1_234);
@@ -77,7 +77,7 @@ class WatchCacheTest {
 
   @Test
   void compactionReleasesDeletedObjects() {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     apply(event("a", 11, false));
     var object = new WeakReference<>(cache.snapshot("x/").objects().getFirst());
     apply(event("a", 12, true));
@@ -91,7 +91,7 @@ class WatchCacheTest {
 
   @Test
   void cursorSeesEachLaterChangeOnce() throws InterruptedException {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     apply(event("a", 11, false));
     WatchCache.Cursor fromStart = cache.cursorAfter(10);
     WatchCache.Cursor later = cache.cursorAfter(11);
@@ -104,7 +104,7 @@ class WatchCacheTest {
 
   @Test
   void cursorAheadOfCacheSkipsEarlierChanges() throws InterruptedException {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     WatchCache.Cursor cursor = cache.cursorAfter(12);
     apply(event("a", 11, false));
     apply(event("a", 12, false));
@@ -115,7 +115,7 @@ class WatchCacheTest {
 
   @Test
   void cannotWatchFromBeforeHistory() throws InterruptedException {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     assertThat(cache.cursorAfter(9)).isNull();
     WatchCache.Cursor slow = cache.cursorAfter(10);
     for (int i = 0; i <= EventRingBuffer.MAX_CAPACITY; i++) {
@@ -128,15 +128,15 @@ class WatchCacheTest {
 
   @Test
   void resetExpiresAllCursors() throws InterruptedException {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     WatchCache.Cursor cursor = cache.cursorAfter(10);
-    cache.reset(List.of(), 20);
+    cache.reset(new WatchCache.Snapshot(List.of(), 20, List.of()));
     assertThat(cursor.poll(0)).isInstanceOf(PollResult.Expired.class);
   }
 
   @Test
   void ignoresDuplicateEvents() throws InterruptedException {
-    cache.reset(List.of(), 10);
+    cache.reset(new WatchCache.Snapshot(List.of(), 10, List.of()));
     WatchCache.Cursor cursor = cache.cursorAfter(10);
     cache.apply(List.of(event("old", 9, false), event("a", 11, false)), 11);
     assertThat(seen(cursor)).containsExactly("ADDED a11");
@@ -163,11 +163,11 @@ class WatchCacheTest {
   void historiesOfManyResourcesShareOneBudget() {
     List<WatchCache> all = new ArrayList<>(List.of(cache));
     var budget = new WatchHistoryBudget(160_000, () -> all);
-    cache.reset(List.of(), 0);
+    cache.reset(new WatchCache.Snapshot(List.of(), 0, List.of()));
     budget.apply(cache, List.of(event("quiet", 1, false), event("quiet", 2, true)), 2);
     for (int kind = 0; kind < 40; kind++) {
       WatchCache busy = new WatchCache(PREFIX, _ -> Map.of());
-      busy.reset(List.of(), 0);
+      busy.reset(new WatchCache.Snapshot(List.of(), 0, List.of()));
       all.add(busy);
       for (int revision = 1; revision <= 200; revision++) {
         budget.apply(busy, List.of(event("a", revision, revision % 2 == 0)), revision);
@@ -181,7 +181,7 @@ class WatchCacheTest {
   @Test
   void historyIsChargedForALargeObjectThatShrank() {
     CachedObject large = withLabels(5_000);
-    cache.reset(List.of(large), 1);
+    cache.reset(new WatchCache.Snapshot(List.of(large), 1, List.of()));
     apply(event("a", 2, false));
     assertThat(cache.historyBytes()).isEqualTo(large.size());
   }
@@ -205,7 +205,7 @@ class WatchCacheTest {
 
   @Test
   void slowWatcherReadsCompressedVersionsUnchanged() throws InterruptedException {
-    cache.reset(List.of(), 0);
+    cache.reset(new WatchCache.Snapshot(List.of(), 0, List.of()));
     WatchCache.Cursor fast = cache.cursorAfter(0);
     WatchCache.Cursor slow = cache.cursorAfter(0);
     Random random = new Random(1);

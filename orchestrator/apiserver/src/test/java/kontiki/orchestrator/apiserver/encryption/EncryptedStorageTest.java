@@ -120,16 +120,18 @@ class EncryptedStorageTest extends StorageContract {
         .hasMessageStartingWith("a value of secrets cannot be decrypted: ")
         .hasMessageContaining("has no key for \"k8s:enc:aesgcm:v1:one:\"");
     storage.use(EncryptionSettings.NONE);
-    assertThatThrownBy(() -> storage.scan("/registry/", entry -> {}))
+    assertThat(storage.list("/registry/", "", 0, 0).entries().getFirst().readError())
         .hasMessageContaining("has no key for");
-    List<Storage.WatchEnd> ends = new ArrayList<>();
+    List<Storage.Event> events = new ArrayList<>();
     try (var _ =
-        storage.watch("/registry/", storage.currentRevision(), new WatchEndCollector(ends))) {
+        storage.watch("/registry/", storage.currentRevision(), new EventCollector(events))) {
       byte[] value = delegate.get(SECRET).entry().value();
       delegate.replace(SECRET, value, delegate.get(SECRET).entry().revision(), Storage.NO_TTL);
       delegate.delete(SECRET, delegate.get(SECRET).entry().revision());
     }
-    assertThat(ends).singleElement().isInstanceOf(Storage.WatchEnd.Failed.class);
+    assertThat(events).extracting(Storage.Event::isDeletion).containsExactly(false, true);
+    assertThat(events.getFirst().value()).isEmpty();
+    assertThat(events.getFirst().readError()).hasMessageContaining("has no key for");
   }
 
   @Test
@@ -143,15 +145,15 @@ class EncryptedStorageTest extends StorageContract {
     assertThat(storage.isCurrent(SECRET)).isFalse();
   }
 
-  private record WatchEndCollector(List<Storage.WatchEnd> ends) implements Storage.Listener {
+  private record EventCollector(List<Storage.Event> seen) implements Storage.Listener {
     @Override
     public void changed(List<Storage.Event> events, long revision) {
-      assertThat(events).as("events that could be decrypted").isEmpty();
+      seen.addAll(events);
     }
 
     @Override
     public void ended(Storage.WatchEnd end) {
-      ends.add(end);
+      throw new AssertionError("the watch ended: " + end);
     }
   }
 }

@@ -18,12 +18,20 @@ import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.storage.UnreadableValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Cluster IPs are allocated from every ready ServiceCIDR. */
 class ServiceAllocatorTest {
+  private static final WatchCache.Snapshot ONE_UNREADABLE =
+      new WatchCache.Snapshot(
+          List.of(),
+          1,
+          List.of(
+              new UnreadableValue(
+                  "/registry/core/services/n/bad", 1, UnreadableValue.Step.DECODING, "")));
   private static final String RANGES = "/registry/networking.k8s.io/servicecidrs/";
   private static final String ADDRESSES = "/registry/networking.k8s.io/ipaddresses/";
   private static final long TIMEOUT_MILLIS = 10_000;
@@ -78,6 +86,10 @@ class ServiceAllocatorTest {
             .formatted(name, metadata, cidr, ready));
   }
 
+  private static WatchCache.Snapshot readable(List<CachedObject> services) {
+    return new WatchCache.Snapshot(services, 1, List.of());
+  }
+
   @Test
   void additionalCidrProvidesMoreIps() throws InterruptedException {
     Set<String> taken = new TreeSet<>();
@@ -121,13 +133,15 @@ class ServiceAllocatorTest {
     String key = "/registry/core/services/n/s";
     CachedObject known =
         CachedObject.of(new Storage.Entry(key, StorageCodec.encode(service), 1), _ -> Map.of());
-    allocator.repairAddresses(List.of(known));
+    allocator.repairAddresses(readable(List.of(known)));
     assertThat(storage.get(ADDRESSES + "10.0.0.1").entry())
         .as("its Service may still be created")
         .isNotNull();
     assertThat(storage.get(ADDRESSES + "10.5.0.1").entry()).isNotNull();
     now = now.plusSeconds(120);
-    allocator.repairAddresses(List.of(known));
+    allocator.repairAddresses(ONE_UNREADABLE);
+    assertThat(storage.get(ADDRESSES + "10.0.0.1").entry()).isNotNull();
+    allocator.repairAddresses(readable(List.of(known)));
     assertThat(storage.get(ADDRESSES + "10.0.0.1").entry()).isNull();
     assertThat(storage.get(ADDRESSES + "10.0.0.2").entry())
         .as("not managed by this allocator")
@@ -171,12 +185,14 @@ class ServiceAllocatorTest {
                 new Storage.Entry("/registry/core/services/n/s", service, 1), _ -> Map.of()));
     assertThat(allocator.allocatePort(30001, "TCP", "n", "pending")).isTrue();
 
-    allocator.repair(services);
-    allocator.releaseLeakedPorts(services);
+    allocator.repair(readable(services));
+    allocator.releaseLeakedPorts(readable(services));
     assertThat(allocator.allocatePort(30001, "TCP", "n", "other")).isFalse();
 
     now = now.plusSeconds(120);
-    allocator.releaseLeakedPorts(services);
+    allocator.releaseLeakedPorts(ONE_UNREADABLE);
+    assertThat(allocator.allocatePort(30001, "TCP", "n", "other")).isFalse();
+    allocator.releaseLeakedPorts(readable(services));
     assertThat(allocator.allocatePort(30001, "TCP", "n", "other")).isTrue();
     assertThat(allocator.allocatePort(30080, "TCP", "n", "other")).isFalse();
   }

@@ -25,6 +25,7 @@ import kontiki.orchestrator.cli.problems.checks.ClusterSnapshot;
 import kontiki.orchestrator.cli.problems.checks.Needs;
 import kontiki.orchestrator.cli.problems.checks.ObjectName;
 import kontiki.orchestrator.cli.problems.checks.ObjectTrimmer;
+import kontiki.orchestrator.cli.problems.checks.UnreadableObjectProblem;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.settings.SettingChecker;
 
@@ -97,6 +98,7 @@ public final class SnapshotReader {
       readNamespace();
     }
     readCustomResources(withCluster);
+    readUnreadableObjects();
     if (!withCluster
         && ofKind("PersistentVolumeClaim")
             .anyMatch(pvc -> "Pending".equals(pvc.stringAt("status", "phase")))) {
@@ -259,6 +261,19 @@ public final class SnapshotReader {
         Stream.concat(sources.stream().limit(MAX_CUSTOM_KINDS), unserved).toList(),
         CUSTOM_TIMEOUT,
         _ -> true);
+  }
+
+  /** Only a cluster administrator may read these, and only from Kontiki's API server. */
+  private void readUnreadableObjects() {
+    try {
+      for (JsonObject item : session.get(UnreadableObjectProblem.PATH).objects("items")) {
+        objects.add(new UnreadableObjectProblem(item).toSnapshotObject());
+      }
+    } catch (ApiException e) {
+      if (!e.isForbidden() && !e.isNotFound()) {
+        skip("unreadable objects", e);
+      }
+    }
   }
 
   private void skip(String subject, ApiException failure) {

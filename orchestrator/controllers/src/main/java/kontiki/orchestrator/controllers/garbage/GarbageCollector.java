@@ -57,6 +57,7 @@ public final class GarbageCollector extends Controller {
   private final MetadataInformers metadataInformers;
   private final Consumer<Informer<PartialObjectMetadata>> informerStarter;
 
+  private final List<Informer<?>> sharedInformers = new ArrayList<>();
   private volatile Map<String, ResourceRef> kinds = Map.of();
 
   /**
@@ -82,6 +83,7 @@ public final class GarbageCollector extends Controller {
       }
       informer.handler(new Handler(informer.ref()));
       watched.add(informer.name());
+      sharedInformers.add(informer);
     }
     var handlers = new ArrayList<>(observers);
     handlers.addFirst(Handler::new);
@@ -174,7 +176,8 @@ public final class GarbageCollector extends Controller {
     }
     // A dependent that is not listed yet would not be orphaned, and then be deleted with its owner.
     if ((cached.get().isOrphaning() || cached.get().isForeground())
-        && metadataInformers.areSyncing()) {
+        && (metadataInformers.areSyncing()
+            || sharedInformers.stream().anyMatch(Informer::hasStoreReadError))) {
       return SYNC_RETRY;
     }
     List<ClassifiedOwner> known = owners(cached.get());

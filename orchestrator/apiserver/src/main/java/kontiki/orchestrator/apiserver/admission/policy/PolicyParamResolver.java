@@ -9,6 +9,7 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.registry.ObjectConverter;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -55,11 +56,12 @@ public record PolicyParamResolver(Supplier<ResourceRegistry> registry, Storage s
       }
     } else {
       LabelSelector selector = LabelSelector.of(reference.object("selector"));
-      for (CachedObject each :
-          resource
-              .cache()
-              .snapshot(paramNamespace.isEmpty() ? "" : paramNamespace + "/")
-              .objects()) {
+      WatchCache.Snapshot params =
+          resource.cache().snapshot(paramNamespace.isEmpty() ? "" : paramNamespace + "/");
+      if (!params.unreadable().isEmpty()) {
+        throw new ParamResolutionException(params.unreadable().getFirst().message());
+      }
+      for (CachedObject each : params.objects()) {
         if (selector.matches(each.labels())) {
           found.add(ObjectConverter.convert(each.tree(), type));
         }

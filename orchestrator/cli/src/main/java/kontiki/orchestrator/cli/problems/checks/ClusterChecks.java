@@ -34,6 +34,8 @@ record ClusterChecks(SnapshotIndex index, Findings found) {
     found.check("Lease", this::checkLease);
     found.check("ComponentStatus", this::checkDatastore);
     found.check("ConfigMap", this::checkBackups);
+    found.check(
+        UnreadableObjectProblem.KIND, one -> found.add(UnreadableObjectProblem.toProblem(one)));
   }
 
   static Diagnosis causedByNode(Diagnosis diagnosis, ObjectName node) {

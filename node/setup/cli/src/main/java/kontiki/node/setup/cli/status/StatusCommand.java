@@ -56,7 +56,8 @@ import picocli.CommandLine.Option;
     description = {
       "Show each component's state, uptime, restart count and log file.",
       "Prints the last error of any unhealthy component, and then exits with code 1.",
-      "Warns about a nearly full disk or a failed backup, and lists the named clusters.",
+      "Warns about a nearly full disk, a failed backup or an unreadable object, and lists the named"
+          + " clusters.",
       "On a control plane, also lists the etcd members and how many failures they tolerate.",
       "An unreachable member on another host does not change the exit code.",
       "With --nodes, also exits with code 1 if any node is not Ready.",
@@ -148,9 +149,12 @@ public final class StatusCommand extends HostCommand {
     boolean hasMember =
         rows.stream().anyMatch(row -> row.name().startsWith("store-") && row.isHealthy());
     List<String> nodeProblems = nodes ? NodeReadinessCheck.problems(cluster) : List.of();
+    List<String> unreadableObjects =
+        canAskApiServer(cluster, rows) ? UnreadableObjectCheck.warnings(cluster) : List.of();
     if (output != null) {
       JsonObject status = JsonObject.of("components", rows.stream().map(Row::toJson).toList());
       status.putUnlessEmpty("backupProblems", JsonArray.copyOf(backupProblems(cluster, rows)));
+      status.putUnlessEmpty("unreadableObjects", JsonArray.copyOf(unreadableObjects));
       status.putUnlessEmpty("nodeProblems", JsonArray.copyOf(nodeProblems));
       printText(json(hasMember ? status.put("datastore", etcdStatusJson(cluster)) : status));
     } else {
@@ -170,6 +174,7 @@ public final class StatusCommand extends HostCommand {
       CertificateValidityCheck.problem(cluster, Instant.now())
           .ifPresent(problem -> out().println("Warning: " + problem + "."));
       backupProblems(cluster, rows).forEach(cause -> out().println("Warning: " + cause));
+      unreadableObjects.forEach(line -> out().println("Warning: " + line + "."));
       others.ifPresent(out()::println);
     }
     return rows.stream().allMatch(Row::isHealthy) && nodeProblems.isEmpty() ? 0 : FAILED;
@@ -212,10 +217,14 @@ public final class StatusCommand extends HostCommand {
   }
 
   /** Only root on a control plane can ask. */
+  private static boolean canAskApiServer(ClusterSpec cluster, List<Row> rows) {
+    return rows.stream()
+            .anyMatch(row -> row.name().equals(ProcessTopology.API_SERVER) && row.isHealthy())
+        && Files.isReadable(cluster.layout().adminKubeconfig());
+  }
+
   private static List<String> backupProblems(ClusterSpec cluster, List<Row> rows) {
-    if (rows.stream()
-            .noneMatch(row -> row.name().equals(ProcessTopology.API_SERVER) && row.isHealthy())
-        || !Files.isReadable(cluster.layout().adminKubeconfig())) {
+    if (!canAskApiServer(cluster, rows)) {
       return List.of();
     }
     try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
