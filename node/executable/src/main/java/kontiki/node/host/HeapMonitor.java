@@ -1,12 +1,14 @@
 package kontiki.node.host;
 
+import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.setup.supervisor.ComponentLauncher;
-import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +59,7 @@ final class HeapMonitor {
 
   private void watch() throws InterruptedException {
     Thread.sleep(PERIOD);
-    Optional<MemoryPoolMXBean> oldGeneration = HeapGuard.oldGeneration();
+    Optional<MemoryPoolMXBean> oldGeneration = oldGeneration();
     Optional<YoungGenerationSizer> young = YoungGenerationSizer.create();
     long lastUsed = 0;
     long poll = 1;
@@ -77,6 +79,15 @@ final class HeapMonitor {
       poll += periods;
       lastUsed = used;
     }
+  }
+
+  /** Returns the old generation's memory pool, or empty if the collector has none. */
+  private static Optional<MemoryPoolMXBean> oldGeneration() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(
+            pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
+        .filter(pool -> pool.getUsage().getMax() > 0)
+        .max(Comparator.comparingLong(pool -> pool.getUsage().getMax()));
   }
 
   /**
@@ -101,8 +112,8 @@ final class HeapMonitor {
     hasWarned = isNearlyFull || (hasWarned && used > RESET_RATIO * max);
     return shouldWarn
         ? Optional.of(
-            ("event=heap-nearly-full used=%dMB limit=%dMB: the API server will soon reject new"
-                    + " objects, and a process exits when its heap is full; delete objects, or %s")
+            ("event=heap-nearly-full used=%dMB limit=%dMB: a process exits when its heap is full;"
+                    + " delete objects, or %s")
                 .formatted(used / MB, max / MB, advice(System.getenv(), 2 * max / MB)))
         : Optional.empty();
   }

@@ -179,6 +179,7 @@ final class HandlerComponents {
         core.authorizer,
         new ApiServerAccessLog(requests),
         new FlowControlFilter(flowControl, registry),
+        core.requestMemory,
         new RequestDispatcher(
             List.of(
                 metricsTargets.routes(kubelets, paths),

@@ -25,13 +25,14 @@ import kontiki.orchestrator.apiserver.egress.EgressSelector;
 import kontiki.orchestrator.apiserver.encryption.EncryptedStorage;
 import kontiki.orchestrator.apiserver.events.EventArchiveSettings;
 import kontiki.orchestrator.apiserver.events.EventArchiver;
+import kontiki.orchestrator.apiserver.limits.MemoryBudget;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimitSource;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimits.Capacity;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
-import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import kontiki.orchestrator.apiserver.registry.ObjectCountMetrics;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
@@ -65,6 +66,7 @@ final class RegistryComponents {
   final ReloadableAuthorizer authorizer;
   final AdmissionChain admission;
   final StorageCompactor compactor;
+  final RequestMemoryBudget requestMemory;
   final ResourceRegistry registry;
   final PolicyTypeCheckController typeCheckController;
   final CrdController crdController;
@@ -125,14 +127,16 @@ final class RegistryComponents {
             access.resourceNamed("resourcequotas").cache(),
             () -> new Capacity(heapBytes, compactor.quotaBytes()),
             configuration.admission().plugins());
-    this.limiter = new NamespaceLimiter(limits, feed, clock);
+    MemoryBudget memory = new MemoryBudget(heapBytes);
+    this.limiter = new NamespaceLimiter(limits, feed, memory, clock);
+    this.requestMemory = new RequestMemoryBudget(memory);
     this.registry =
         new ResourceRegistry(
             configuration.served(),
             resources,
             new ObjectReader(storage, feed, access.resourceNamed("namespaces").cache(), authorizer),
-            new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), limiter, clock, random),
-            new ObjectDeleter(storage, admission, limiter, clock));
+            new ObjectWriter(storage, admission, requestMemory, limiter, clock, random),
+            new ObjectDeleter(storage, admission, requestMemory, limiter, clock));
     EventArchiveSettings archive = configuration.eventArchive();
     this.eventArchiver =
         archive == null ? null : new EventArchiver(archive, registry, feed, storage);

@@ -74,10 +74,15 @@ public final class KubernetesProtobuf {
    * on malformed input or if the kind has no schema.
    */
   public static JsonObject decode(byte[] bytes) {
-    return decode(bytes, false);
+    return decode(bytes, false, Long.MAX_VALUE);
   }
 
-  private static JsonObject decode(byte[] bytes, boolean isStrict) {
+  /** Like {@link #decode(byte[])}, but throws if there are more field values and list items. */
+  public static JsonObject decode(byte[] bytes, long maxValues) {
+    return decode(bytes, false, maxValues);
+  }
+
+  private static JsonObject decode(byte[] bytes, boolean isStrict, long maxValues) {
     Envelope envelope = envelope(bytes);
     StructType type = BuiltinSchemas.forKind(envelope.apiVersion(), envelope.kind());
     if (type == null) {
@@ -85,16 +90,16 @@ public final class KubernetesProtobuf {
           "no kind \"%s\" is registered for version \"%s\""
               .formatted(envelope.kind(), envelope.apiVersion()));
     }
-    return decode(bytes, envelope, type, isStrict);
+    return decode(bytes, envelope, type, isStrict, maxValues);
   }
 
   /** Decodes the message in an envelope as an object of the given type. */
   public static JsonObject decode(byte[] bytes, Envelope envelope, StructType type) {
-    return decode(bytes, envelope, type, false);
+    return decode(bytes, envelope, type, false, Long.MAX_VALUE);
   }
 
   private static JsonObject decode(
-      byte[] bytes, Envelope envelope, StructType type, boolean isStrict) {
+      byte[] bytes, Envelope envelope, StructType type, boolean isStrict, long maxValues) {
     JsonObject object = new JsonObject(type.size() + 2);
     if (!envelope.kind().isEmpty()) {
       object.append("kind", envelope.kind());
@@ -103,13 +108,13 @@ public final class KubernetesProtobuf {
       object.append("apiVersion", envelope.apiVersion());
     }
     ProtoReader in = new ProtoReader(bytes, envelope.bodyFrom());
-    new ProtobufMessageDecoder(in, isStrict).struct(type, envelope.bodyTo(), object);
+    new ProtobufMessageDecoder(in, isStrict, maxValues).struct(type, envelope.bodyTo(), object);
     return object;
   }
 
   /** Like {@link #decode(byte[])}, but throws instead of dropping the value of an unknown field. */
   public static JsonObject decodeStrictly(byte[] bytes) {
-    return decode(bytes, true);
+    return decode(bytes, true, Long.MAX_VALUE);
   }
 
   /** Returns whether a kind supports protobuf encoding. */

@@ -21,10 +21,13 @@ final class ProtobufMessageDecoder {
 
   private final ProtoReader in;
   private final boolean isStrict;
+  private final long maxValues;
+  private long values;
   private int depth;
 
   /** A strict decoder rejects an unknown field unless its value is zero or empty. */
-  ProtobufMessageDecoder(ProtoReader in, boolean isStrict) {
+  ProtobufMessageDecoder(ProtoReader in, boolean isStrict, long maxValues) {
+    this.maxValues = maxValues;
     this.in = in;
     this.isStrict = isStrict;
   }
@@ -118,6 +121,9 @@ final class ProtobufMessageDecoder {
   }
 
   private @Nullable Object value(Schema schema, int tag, int end) {
+    if (++values > maxValues) {
+      throw new TreeSyntaxException("the message has more than " + maxValues + " values");
+    }
     int wire = tag & 7;
     switch (schema.kind()) {
       case INT32, INT64, BOOLEAN -> {
@@ -250,7 +256,10 @@ final class ProtobufMessageDecoder {
     }
     JsonLimits request = JsonLimits.REQUEST;
     int remainingDepth = request.depth() - 2 * depth;
-    return Json.parse(document, new JsonLimits(remainingDepth, request.bytes(), request.keys()));
+    return Json.parse(
+        document,
+        new JsonLimits(
+            remainingDepth, request.bytes(), Math.min(request.keys(), maxValues - values)));
   }
 
   private JsonArray strings(int end) {

@@ -51,6 +51,7 @@ public final class CachedObject {
   private final long createRevision;
   private final int size;
   private final int memoryBytes;
+  private final int heapBytes;
   private final int bodyOffset;
   private final String apiVersion;
   private final SelectorFieldExtractor index;
@@ -72,7 +73,9 @@ public final class CachedObject {
     this.revision = revision;
     this.createRevision = createRevision;
     this.size = json.length;
-    this.memoryBytes = Math.toIntExact(ObjectSize.of(json).memoryBytes());
+    ObjectSize estimate = ObjectSize.of(key, json);
+    this.memoryBytes = Math.toIntExact(estimate.memoryBytes());
+    this.heapBytes = Math.toIntExact(estimate.heapBytes());
     this.jsonSource = () -> json;
     this.bodyOffset = bodyOffset;
     this.index = index;
@@ -171,9 +174,8 @@ public final class CachedObject {
     return size;
   }
 
-  /** Returns the estimate of {@link ObjectSize}. */
-  int memoryBytes() {
-    return memoryBytes;
+  public ObjectSize estimatedSize() {
+    return new ObjectSize(memoryBytes, size, heapBytes);
   }
 
   /** Releases the JSON and the protobuf encoding. The source must return the same JSON. */

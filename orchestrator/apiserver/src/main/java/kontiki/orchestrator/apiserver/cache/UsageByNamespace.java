@@ -3,11 +3,13 @@ package kontiki.orchestrator.apiserver.cache;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The size of one resource's objects in each namespace. One thread writes, and any may read. */
 final class UsageByNamespace {
   private final Map<String, ObjectSize> sizes = new ConcurrentHashMap<>();
+  private final AtomicLong heapBytes = new AtomicLong();
 
   UsageByNamespace(Collection<CachedObject> objects) {
     objects.forEach(object -> replace(null, object));
@@ -17,6 +19,11 @@ final class UsageByNamespace {
     return sizes.getOrDefault(namespace, ObjectSize.NONE);
   }
 
+  /** Returns the {@link ObjectSize#heapBytes} of all objects, including cluster-scoped ones. */
+  long heapBytes() {
+    return heapBytes.get();
+  }
+
   /** Records a change of one object. Null stands for an absent one. */
   void replace(@Nullable CachedObject before, @Nullable CachedObject after) {
     CachedObject either = after == null ? before : after;
@@ -24,7 +31,9 @@ final class UsageByNamespace {
       return;
     }
     String namespace = either.namespace();
-    ObjectSize total = of(namespace).minus(sizeOf(before)).plus(sizeOf(after));
+    ObjectSize growth = sizeOf(after).minus(sizeOf(before));
+    heapBytes.addAndGet(growth.heapBytes());
+    ObjectSize total = of(namespace).plus(growth);
     if (total.equals(ObjectSize.NONE)) {
       sizes.remove(namespace);
     } else {
@@ -33,6 +42,6 @@ final class UsageByNamespace {
   }
 
   private static ObjectSize sizeOf(@Nullable CachedObject object) {
-    return object == null ? ObjectSize.NONE : new ObjectSize(object.memoryBytes(), object.size());
+    return object == null ? ObjectSize.NONE : object.estimatedSize();
   }
 }

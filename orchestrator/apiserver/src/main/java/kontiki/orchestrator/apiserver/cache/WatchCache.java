@@ -213,8 +213,8 @@ public final class WatchCache {
     return last.size();
   }
 
-  ObjectSize usage(String namespace) {
-    return usage.of(namespace);
+  UsageByNamespace usage() {
+    return usage;
   }
 
   long historyBytes() {

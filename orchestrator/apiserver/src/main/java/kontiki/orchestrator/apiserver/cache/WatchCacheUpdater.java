@@ -156,7 +156,16 @@ public final class WatchCacheUpdater implements AutoCloseable {
   public ObjectSize usage(String namespace) {
     ObjectSize total = ObjectSize.NONE;
     for (List<WatchCache> caches : cachesByPrefix.values()) {
-      total = total.plus(caches.getFirst().usage(namespace));
+      total = total.plus(caches.getFirst().usage().of(namespace));
+    }
+    return total;
+  }
+
+  /** Returns the {@link ObjectSize#heapBytes} of all objects. Takes no lock. */
+  public long heapBytes() {
+    long total = 0;
+    for (List<WatchCache> caches : cachesByPrefix.values()) {
+      total += caches.getFirst().usage().heapBytes();
     }
     return total;
   }

@@ -6,9 +6,9 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Pattern;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.Headers;
@@ -27,9 +27,6 @@ public final class ApiRequest {
 
   /** The maximum request body size, as in kube-apiserver. */
   public static final int BODY_LIMIT_BYTES = 3 << 20;
-
-  /** Matches up to 99,999 bytes, so that a declared length cannot force a large allocation. */
-  private static final Pattern SMALL_LENGTH = Pattern.compile("\\d{1,5}");
 
   private final HttpExchange exchange;
   private final String id;
@@ -137,13 +134,13 @@ public final class ApiRequest {
     }
   }
 
-  /** Reads the whole request body. */
+  /** Reads the whole request body, and reserves memory for it until the request ends. */
   public byte[] body() {
     try (InputStream in = exchange.wholeBody()) {
-      byte[] body = readAll(in);
-      if (body.length > BODY_LIMIT_BYTES) {
-        throw ApiErrors.tooLarge(BODY_LIMIT_BYTES);
-      }
+      boolean isJson = RequestDecoder.mediaType(this).endsWith("json");
+      byte[] body =
+          new RequestBodyReader(in, RequestMemoryBudget.CURRENT.get())
+              .read(header("content-length"), isJson);
       auditTrail.requestBody(header("content-type"), body);
       return body;
     } catch (SlowSenderException e) {
@@ -151,19 +148,6 @@ public final class ApiRequest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** Reads a small body of declared length into an exactly sized buffer. */
-  private byte[] readAll(InputStream in) throws IOException {
-    String length = header("content-length");
-    if (!SMALL_LENGTH.matcher(length).matches()) {
-      return in.readNBytes(BODY_LIMIT_BYTES + 1);
-    }
-    byte[] body = new byte[Integer.parseInt(length)];
-    if (in.readNBytes(body, 0, body.length) < body.length || in.read() >= 0) {
-      throw ApiErrors.badRequest("the body length does not match the Content-Length header");
-    }
-    return body;
   }
 
   /** Sends a complete response. */

@@ -19,6 +19,7 @@ import kontiki.orchestrator.apiserver.authorization.RequestSelectors;
 import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.http.FlowControlFilter.Reservation;
 import kontiki.orchestrator.apiserver.http.RequestMetrics.InFlightRequest;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
@@ -50,6 +51,7 @@ public final class HandlerChain implements HttpHandler {
   private final Impersonator impersonation;
   private final ApiServerAccessLog accessLog;
   private final FlowControlFilter flowControl;
+  private final RequestMemoryBudget memory;
   private final Authorizer authorizer;
   private final RequestDispatcher dispatcher;
   private final ResponseWriter responses;
@@ -62,6 +64,7 @@ public final class HandlerChain implements HttpHandler {
       Authorizer authorizer,
       ApiServerAccessLog accessLog,
       FlowControlFilter flowControl,
+      RequestMemoryBudget memory,
       RequestDispatcher dispatcher,
       ResponseWriter responses) {
     this.cacheSyncGate = cacheSyncGate;
@@ -72,6 +75,7 @@ public final class HandlerChain implements HttpHandler {
     this.authorizer = authorizer;
     this.accessLog = accessLog;
     this.flowControl = flowControl;
+    this.memory = memory;
     this.dispatcher = dispatcher;
     this.responses = responses;
   }
@@ -80,10 +84,13 @@ public final class HandlerChain implements HttpHandler {
   public void handle(HttpExchange exchange) throws Exception {
     String id = requestId(exchange);
     AuditContext trail = audit.newContext();
-    ScopedValue.where(CurrentRequestId.REQUEST_ID, id)
-        .where(AuditContext.CURRENT, trail)
-        .where(ExcludedLatency.CURRENT, new ExcludedLatency())
-        .call(() -> serve(newRequest(exchange, id, trail)));
+    try (RequestMemoryBudget.Reservation reservation = memory.open()) {
+      ScopedValue.where(CurrentRequestId.REQUEST_ID, id)
+          .where(AuditContext.CURRENT, trail)
+          .where(ExcludedLatency.CURRENT, new ExcludedLatency())
+          .where(RequestMemoryBudget.CURRENT, reservation)
+          .call(() -> serve(newRequest(exchange, id, trail)));
+    }
   }
 
   private boolean serve(ApiRequest request) throws Exception {

@@ -2,15 +2,16 @@ package kontiki.orchestrator.apiserver.http;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
 import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -45,10 +46,8 @@ final class RequestDecoder {
         }
         throw ApiErrors.badRequest("the request body must be an object, got " + Json.kindOf(value));
       }
-      case "application/yaml" ->
-          new Decoded(Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add), duplicates);
-      case KubernetesProtobuf.MEDIA_TYPE ->
-          new Decoded(KubernetesProtobuf.decode(body), duplicates);
+      case "application/yaml" -> new Decoded(parseYaml(body, duplicates::add), duplicates);
+      case KubernetesProtobuf.MEDIA_TYPE -> new Decoded(parseProtobuf(body), duplicates);
       default -> throw ApiErrors.unsupportedMediaType(ACCEPTED);
     };
   }
@@ -68,11 +67,19 @@ final class RequestDecoder {
       return new JsonObject();
     }
     if (KubernetesProtobuf.matches(body)) {
-      return KubernetesProtobuf.decode(body);
+      return parseProtobuf(body);
     }
     return mediaType(request).equals("application/yaml")
-        ? Yaml.parseObject(body, JsonLimits.REQUEST, field -> {})
-        : Json.parseObject(body);
+        ? parseYaml(body, _ -> {})
+        : RequestMemoryBudget.parse(limits -> Json.parseObject(body, limits));
+  }
+
+  private static JsonObject parseYaml(byte[] body, Consumer<String> duplicateField) {
+    return RequestMemoryBudget.parse(limits -> Yaml.parseObject(body, limits, duplicateField));
+  }
+
+  private static JsonObject parseProtobuf(byte[] body) {
+    return RequestMemoryBudget.parse(limits -> KubernetesProtobuf.decode(body, limits.keys()));
   }
 
   /** Rejects an object whose kind or version does not match the request path. */

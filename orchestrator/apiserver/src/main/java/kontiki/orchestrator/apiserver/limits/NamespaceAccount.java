@@ -77,7 +77,7 @@ final class NamespaceAccount {
   /** What a write frees is not available until the caches have it, because it may fail. */
   private static ObjectSize reservation(NamespaceWrite write) {
     ObjectSize growth = write.growth();
-    return new ObjectSize(Math.max(0, growth.memoryBytes()), Math.max(0, growth.storedBytes()));
+    return new ObjectSize(Math.max(0, growth.memoryBytes()), Math.max(0, growth.storedBytes()), 0);
   }
 
   private static Decision checkSize(NamespaceWrite write, NamespaceLimits limits, ObjectSize used) {

@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 public record NamespaceLimitSource(
     WatchCache namespaces, WatchCache quotas, Supplier<Capacity> capacity, Set<String> plugins) {
   /** The cluster itself depends on writes to these, and they grow with it. */
-  private static final Set<String> WITHOUT_DEFAULTS = Set.of("kube-system", "kube-node-lease");
+  static final Set<String> WITHOUT_DEFAULTS = Set.of("kube-system", "kube-node-lease");
 
   /** While this stays equal, no limit changes. */
   record Version(long changes, Capacity capacity) {}

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.base.time.MonotonicClock;
@@ -29,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the size of each namespace's objects and the rate of its writes, so that no namespace
- * fills the heap or the datastore. Thread-safe: a namespace's lock is taken before those of the
- * watch caches.
+ * fills the heap or the datastore, and the size of all objects together. Thread-safe: a namespace's
+ * lock is taken before those of the watch caches.
  */
 public final class NamespaceLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceLimiter.class);
@@ -40,6 +39,7 @@ public final class NamespaceLimiter {
 
   private final NamespaceLimitSource source;
   private final WatchCacheUpdater feed;
+  private final ObjectMemoryAccount allObjects;
   private final InstantSource clock;
   private final Map<String, State> states = new ConcurrentHashMap<>();
 
@@ -75,20 +75,24 @@ public final class NamespaceLimiter {
   }
 
   public NamespaceLimiter(
-      NamespaceLimitSource source, WatchCacheUpdater feed, InstantSource clock) {
+      NamespaceLimitSource source,
+      WatchCacheUpdater feed,
+      MemoryBudget budget,
+      InstantSource clock) {
+    this.allObjects = new ObjectMemoryAccount(budget, feed);
     this.source = source;
     this.feed = feed;
     this.clock = clock;
   }
 
-  /** Admits a new object, or throws StatusException with the code 403 or 429. */
+  /** Admits a new object, or throws StatusException with the code 403, 429 or 507. */
   public Permit admitCreate(ResourceCall call, JsonObject object) {
-    return admit(call, () -> NamespaceWrite.of(call, StorageCodec.encode(object), null, false));
+    return admit(NamespaceWrite.of(call, StorageCodec.encode(object), null, false));
   }
 
-  /** Admits an update, or throws StatusException with the code 403 or 429. */
+  /** Admits an update, or throws StatusException with the code 403, 429 or 507. */
   public Permit admitUpdate(ResourceCall call, byte[] value, byte[] old, boolean isBeingDeleted) {
-    return admit(call, () -> NamespaceWrite.of(call, value, old, isBeingDeleted));
+    return admit(NamespaceWrite.of(call, value, old, isBeingDeleted));
   }
 
   /**
@@ -97,16 +101,26 @@ public final class NamespaceLimiter {
    */
   public Permit admitDeletionMark(ResourceCall call, byte[] value, boolean isBeingDeleted) {
     return isBeingDeleted
-        ? admit(call, () -> NamespaceWrite.ofRepeatedDeletion(call, value))
+        ? admit(NamespaceWrite.ofRepeatedDeletion(call, value))
         : new Permit(_ -> {});
   }
 
-  private Permit admit(ResourceCall call, Supplier<NamespaceWrite> description) {
-    String namespace = call.namespace();
-    if (!call.type().namespaced()) {
-      return new Permit(_ -> {});
+  private Permit admit(NamespaceWrite write) {
+    LongConsumer finishInNamespace =
+        write.call().type().namespaced() ? admitToNamespace(write) : _ -> {};
+    try {
+      allObjects.admit(write);
+    } catch (StatusException e) {
+      finishInNamespace.accept(0);
+      throw e;
     }
-    NamespaceWrite write = description.get();
+    return new Permit(finishInNamespace.andThen(revision -> allObjects.finish(write, revision)));
+  }
+
+  /** Returns the action that takes the revision of the write, or 0 if it was not stored. */
+  private LongConsumer admitToNamespace(NamespaceWrite write) {
+    ResourceCall call = write.call();
+    String namespace = call.namespace();
     State state = stateOf(namespace);
     NamespaceLimits limits = limitsOf(namespace, state);
     boolean grows = write.growth().memoryBytes() > 0 || write.growth().storedBytes() > 0;
@@ -127,11 +141,11 @@ public final class NamespaceLimiter {
         call.warn("not enforced in this namespace: " + error.text());
       }
     }
-    return new Permit(revision -> {
+    return revision -> {
       synchronized (state.account) {
         state.account.finish(write, decision, revision);
       }
-    });
+    };
   }
 
   private State stateOf(String namespace) {
@@ -168,6 +182,7 @@ public final class NamespaceLimiter {
 
   /** Reports the namespaces that last exceeded a limit, and then the largest. */
   public void writeMetrics(MetricsWriter out) {
+    allObjects.writeMetrics(out);
     source.namespaces().all().stream()
         .map(CachedObject::name)
         .map(name -> new Report(name, stateOf(name).lastExceeded, feed.usage(name)))

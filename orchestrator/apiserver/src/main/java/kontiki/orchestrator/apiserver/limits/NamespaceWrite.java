@@ -8,9 +8,11 @@ import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write to a namespace, and how the limits apply to it.
+ * A write, and how the limits of its namespace and of the heap apply to it.
  *
  * @param bytes the length of the value to store
+ * @param growthRule for the limits of its namespace
+ * @param heapRule for the limit on all objects together
  * @param priority null if the write rate does not apply
  */
 record NamespaceWrite(
@@ -18,6 +20,7 @@ record NamespaceWrite(
     long bytes,
     ObjectSize growth,
     GrowthRule growthRule,
+    GrowthRule heapRule,
     @Nullable Priority priority) {
   /** Stale endpoints would send traffic to others' pods. */
   private static final Set<String> ENDPOINTS =
@@ -36,7 +39,13 @@ record NamespaceWrite(
   /** Larger than ordinary pods and EndpointSlices, so that a large rollout is not slowed. */
   private static final int MAX_FREE_CONTROLLER_BYTES = 64 << 10;
 
-  /** How far a write may add to the usage of its namespace. */
+  /**
+   * However full the heap is, a controller or node may add this much to a status, or to a system
+   * namespace. Heartbeats, leader election and the deletion of objects depend on such writes.
+   */
+  private static final int MAX_REQUIRED_GROWTH_BYTES = 32 << 10;
+
+  /** How far a write may add to a usage. */
   enum GrowthRule {
     UP_TO_LIMIT,
     UP_TO_RESERVE,
@@ -48,7 +57,8 @@ record NamespaceWrite(
       ResourceCall call, byte[] value, byte @Nullable [] old, boolean isBeingDeleted) {
     String resource = call.resource().type().groupResource();
     ObjectSize growth =
-        ObjectSize.of(value).minus(old == null ? ObjectSize.NONE : ObjectSize.of(old));
+        ObjectSize.of(call.key(), value)
+            .minus(old == null ? ObjectSize.NONE : ObjectSize.of(call.key(), old));
     boolean isRenewal =
         old != null
             && value.length <= MAX_LEASE_BYTES
@@ -58,6 +68,14 @@ record NamespaceWrite(
             || ENDPOINTS.contains(resource)
             || !SPEC_SUBRESOURCES.contains(call.subresource());
     GrowthRule rule = isEssential ? GrowthRule.UP_TO_RESERVE : GrowthRule.UP_TO_LIMIT;
+    boolean isRequired =
+        isRenewal
+            || call.user().equals(API_SERVER)
+            || (isController(call.user())
+                && growth.heapBytes() <= MAX_REQUIRED_GROWTH_BYTES
+                && ((isEssential && old != null)
+                    || NamespaceLimitSource.WITHOUT_DEFAULTS.contains(call.namespace())));
+    GrowthRule heapRule = isRequired ? GrowthRule.UNLIMITED : rule;
     // The limit must stay adjustable, and the API server reachable through its Service.
     // A deletion can wait for the status of its object.
     if (resource.equals("resourcequotas")
@@ -72,13 +90,14 @@ record NamespaceWrite(
       priority = Priority.CLEANUP;
     }
     boolean isFree = isFree(call, value) || resource.equals("resourcequotas");
-    return new NamespaceWrite(call, value.length, growth, rule, isFree ? null : priority);
+    return new NamespaceWrite(call, value.length, growth, rule, heapRule, isFree ? null : priority);
   }
 
   /** Describes a further delete request that changes the finalizers or the grace period. */
   static NamespaceWrite ofRepeatedDeletion(ResourceCall call, byte[] value) {
     Priority priority = isFree(call, value) ? null : Priority.CLEANUP;
-    return new NamespaceWrite(call, value.length, ObjectSize.NONE, GrowthRule.UNLIMITED, priority);
+    return new NamespaceWrite(
+        call, value.length, ObjectSize.NONE, GrowthRule.UNLIMITED, GrowthRule.UNLIMITED, priority);
   }
 
   boolean isByController() {

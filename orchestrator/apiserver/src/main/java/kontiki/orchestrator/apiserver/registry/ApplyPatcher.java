@@ -7,9 +7,9 @@ import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.apply.ServerSideApply;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.tree.JsonArray;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,8 @@ final class ApplyPatcher {
   ObjectWriter.Written apply(ResourceCall call, byte[] body) {
 
     List<String> duplicates = new ArrayList<>();
-    JsonObject config = Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add);
+    JsonObject config =
+        RequestMemoryBudget.parse(limits -> Yaml.parseObject(body, limits, duplicates::add));
     check(call, config);
     ObjectPruningAndDefaulting.checkApplied(call, config, duplicates);
 

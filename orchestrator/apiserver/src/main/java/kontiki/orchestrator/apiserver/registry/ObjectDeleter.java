@@ -12,6 +12,7 @@ import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter.Permit;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -32,11 +33,17 @@ public final class ObjectDeleter {
 
   private final Storage storage;
   private final AdmissionChain admission;
+  private final RequestMemoryBudget memory;
   private final NamespaceLimiter limiter;
   private final InstantSource clock;
 
   public ObjectDeleter(
-      Storage storage, AdmissionChain admission, NamespaceLimiter limiter, InstantSource clock) {
+      Storage storage,
+      AdmissionChain admission,
+      RequestMemoryBudget memory,
+      NamespaceLimiter limiter,
+      InstantSource clock) {
+    this.memory = memory;
     this.limiter = limiter;
     this.storage = storage;
     this.admission = admission;
@@ -48,6 +55,12 @@ public final class ObjectDeleter {
 
   /** Starts from the cached object, and reads the datastore only if nothing is written. */
   public Deletion delete(ResourceCall call, DeleteOptions options) {
+    try (var _ = memory.reserveDeletion(call)) {
+      return deleteWithRetries(call, options);
+    }
+  }
+
+  private Deletion deleteWithRetries(ResourceCall call, DeleteOptions options) {
     CachedObject cached = call.cachedForWrite();
     Storage.Entry entry = cached == null ? storage.get(call.key()).entry() : cached.stored();
     for (int attempt = 0; attempt < ObjectWriter.CHANGE_ATTEMPTS; attempt++) {

@@ -15,6 +15,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,8 @@ public final class ObjectPatcher {
     return switch (mediaType) {
       case JSON_PATCH -> {
         Object patch = ObjectPruningAndDefaulting.parseJson(body, duplicates);
-        yield old -> JsonPatch.apply(old, patch);
+        // Its copy operations can make a large object out of a small patch.
+        yield old -> RequestMemoryBudget.reserveTree(JsonPatch.apply(old, patch));
       }
       case MERGE_PATCH -> {
         JsonObject patch = asObject(ObjectPruningAndDefaulting.parseJson(body, duplicates));

@@ -21,6 +21,7 @@ import kontiki.orchestrator.apiserver.admission.RandomNameSuffix;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter.Permit;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -48,7 +49,7 @@ public final class ObjectWriter {
   private final Storage storage;
   private final AdmissionChain admission;
   private final AdmissionAdapter admissionAdapter;
-  private final HeapGuard heapGuard;
+  private final RequestMemoryBudget memory;
   private final NamespaceLimiter limiter;
   private final InstantSource clock;
   private final RandomGenerator random;
@@ -56,14 +57,14 @@ public final class ObjectWriter {
   public ObjectWriter(
       Storage storage,
       AdmissionChain admission,
-      HeapGuard heapGuard,
+      RequestMemoryBudget memory,
       NamespaceLimiter limiter,
       InstantSource clock,
       RandomGenerator random) {
     this.storage = storage;
     this.admission = admission;
     this.admissionAdapter = new AdmissionAdapter(admission, clock);
-    this.heapGuard = heapGuard;
+    this.memory = memory;
     this.limiter = limiter;
     this.clock = clock;
     this.random = random;
@@ -113,7 +114,6 @@ public final class ObjectWriter {
     if (call.type().custom() != null && !call.type().allows("create")) {
       throw call.forbidden("create not allowed while custom resource definition is terminating");
     }
-    heapGuard.checkCapacity();
     StoredResource resource = call.resource();
     ResourceStrategy strategy = resource.strategy();
     Instant now = clock.instant();
@@ -230,6 +230,13 @@ public final class ObjectWriter {
    * @return the updated object, or null if it does not exist
    */
   public @Nullable JsonObject guaranteedUpdate(
+      ResourceCall call, UnaryOperator<JsonObject> change) {
+    try (var _ = memory.reserveUpdate(call)) {
+      return updateWithRetries(call, change);
+    }
+  }
+
+  private @Nullable JsonObject updateWithRetries(
       ResourceCall call, UnaryOperator<JsonObject> change) {
     CachedObject cached = call.cachedForWrite();
     boolean fresh = cached == null;

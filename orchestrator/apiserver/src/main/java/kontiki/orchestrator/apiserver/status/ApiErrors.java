@@ -21,6 +21,10 @@ public final class ApiErrors {
   /** As in kube-apiserver. */
   private static final int MAX_UNREADABLE_CAUSES = 100;
 
+  private static final String RAISE_HEAP =
+      "run 'kontiki up --jvm-options control-plane=-XmxSIZE' on its host, which restarts it with a"
+          + " larger heap (if you start it yourself, set KONTIKI_JVM_OPTIONS=-XmxSIZE)";
+
   private ApiErrors() {}
 
   /** Returns a name for messages: {@code deployments.apps}, or {@code pods} for the core group. */
@@ -252,16 +256,20 @@ public final class ApiErrors {
     return new StatusException(502, "InternalError", message);
   }
 
-  /** The heap is full. Clients should not retry: only deleting objects or adding memory helps. */
-  public static StatusException insufficientMemory(long usedMegabytes, long limitMegabytes) {
+  /** A write would add to objects that fill their part of the heap. Retrying does not help. */
+  public static StatusException insufficientMemory(long usedBytes, long limitBytes) {
     return new StatusException(
         507,
         "InsufficientStorage",
-        "the API server has no memory for more objects: %d of %d MB of its heap are in use; delete"
-                .formatted(usedMegabytes, limitMegabytes)
-            + " objects, or run 'kontiki up --jvm-options control-plane=-XmxSIZE' on its host,"
-            + " which restarts it with a larger heap (if you start it yourself, set"
-            + " KONTIKI_JVM_OPTIONS=-XmxSIZE)");
+        "the API server has no memory for more or larger objects: they use %d of %d MB; delete objects, or %s"
+            .formatted(usedBytes >> 20, limitBytes >> 20, RAISE_HEAP));
+  }
+
+  /** One request would need more than its part of the heap. */
+  public static StatusException requestExceedsMemory(long neededBytes, long limitBytes) {
+    return tooLarge(
+        "it needs about %d MB of the API server's memory, and one request may use %d MB; send fewer fields, or %s"
+            .formatted(Math.ceilDiv(neededBytes, 1 << 20), limitBytes >> 20, RAISE_HEAP));
   }
 
   /** Status 500 without a reason, which Kubernetes also returns for some invalid requests. */

@@ -19,7 +19,6 @@ import kontiki.orchestrator.apiserver.cache.ObjectSize;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimits.Capacity;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
-import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -47,6 +46,15 @@ final class LimitedWritePath implements AutoCloseable {
 
   LimitedWritePath(
       Storage storage, Capacity capacity, InstantSource clock, AdmissionPlugin... plugins) {
+    this(storage, capacity, new MemoryBudget(16L << 30), clock, plugins);
+  }
+
+  LimitedWritePath(
+      Storage storage,
+      Capacity capacity,
+      MemoryBudget budget,
+      InstantSource clock,
+      AdmissionPlugin... plugins) {
     this.storage = storage;
     feed = new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
     feed.start();
@@ -56,12 +64,11 @@ final class LimitedWritePath implements AutoCloseable {
             resource("resourcequotas").cache(),
             () -> capacity,
             AdmissionSettings.DEFAULT_PLUGINS);
-    var limiter = new NamespaceLimiter(source, feed, clock);
+    var limiter = new NamespaceLimiter(source, feed, budget, clock);
+    var requestMemory = new RequestMemoryBudget(budget);
     var admission = new AdmissionChain(List.of(plugins));
-    writer =
-        new ObjectWriter(
-            storage, admission, HeapGuard.ofThisProcess(), limiter, clock, new Random(1));
-    deleter = new ObjectDeleter(storage, admission, limiter, clock);
+    writer = new ObjectWriter(storage, admission, requestMemory, limiter, clock, new Random(1));
+    deleter = new ObjectDeleter(storage, admission, requestMemory, limiter, clock);
     awaitCaches();
   }
 
@@ -128,6 +135,10 @@ final class LimitedWritePath implements AutoCloseable {
 
   ObjectSize usage(String namespace) {
     return feed.usage(namespace);
+  }
+
+  long heapBytes() {
+    return feed.heapBytes();
   }
 
   private Result run(ResourceCall call, Runnable write) {

@@ -20,10 +20,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.limits.MemoryBudget;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimitSource;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimits.Capacity;
-import kontiki.orchestrator.apiserver.registry.HeapGuard;
+import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
@@ -83,8 +84,8 @@ class ResourceQuotaAdmissionTest {
         new ObjectWriter(
             storage,
             new AdmissionChain(List.of(plugin)),
-            HeapGuard.ofThisProcess(),
-            new NamespaceLimiter(limits, feed, clock),
+            new RequestMemoryBudget(new MemoryBudget(1 << 30)),
+            new NamespaceLimiter(limits, feed, new MemoryBudget(1 << 30), clock),
             InstantSource.system(),
             new Random(1)));
   }
