@@ -66,7 +66,7 @@ final class SizedRequestGenerator {
     String collection = root + "/namespaces/" + namespace + "/" + kind.plural;
     String name = "o" + random.nextInt(NAMES);
     String path = collection + "/" + name;
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(13)) {
       case 0, 1, 2, 3, 4 -> write("POST", collection, path, kind, object(kind, name));
       case 5 -> write("PUT", path, path, kind, object(kind, name));
       case 6 -> patch(path, "", "merge-patch+json", Json.write(object(kind, name)));
@@ -78,6 +78,7 @@ final class SizedRequestGenerator {
               Json.write(object(kind, name)));
       case 8 -> patch(path, "", "json-patch+json", Json.write(copies()));
       case 9 -> new Request("POST", collection, path, "application/yaml", aliases(kind, name));
+      case 11 -> new Request("POST", collection, path, JSON, duplicates());
       case 10 -> new Request("DELETE", path, path, JSON, new byte[0]);
       default -> {
         String list = pick(List.of(collection, root + "/" + kind.plural));
@@ -185,6 +186,14 @@ final class SizedRequestGenerator {
                 ? JsonObject.of(
                     "op", "add", "path", "/copies", "value", JsonArray.of(new JsonObject()))
                 : JsonObject.of("op", "copy", "from", "/copies", "path", "/copies/-"));
+  }
+
+  /** Returns JSON with many duplicate fields below a long key. */
+  private byte[] duplicates() {
+    String fields = "\"a\":0,".repeat(random.nextInt(10_000));
+    return "{\"%s\":{%s\"a\":0}}"
+        .formatted("k".repeat(random.nextInt(100_000)), fields)
+        .getBytes(UTF_8);
   }
 
   /** Returns a small YAML document that doubles a value many times. */

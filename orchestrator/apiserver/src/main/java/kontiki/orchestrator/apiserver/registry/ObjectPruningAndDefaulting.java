@@ -28,6 +28,8 @@ public final class ObjectPruningAndDefaulting {
   /** The maximum number of unknown and duplicate fields reported to the client. */
   static final int MAX_REPORTED_FIELDS = 64;
 
+  private static final int MAX_REPORTED_PATH_CHARS = 4 << 10;
+
   private ObjectPruningAndDefaulting() {}
 
   /**
@@ -73,8 +75,7 @@ public final class ObjectPruningAndDefaulting {
     }
     ObjectSchema schema = ObjectSchema.of(call.type());
     List<String> unknown = new ArrayList<>();
-    JsonObject canonical =
-        schema.read(object, field -> unknown.add(fieldMessage("unknown", field)));
+    JsonObject canonical = schema.read(object, field -> addFieldMessage(unknown, "unknown", field));
     report(call, problems(call, unknown, duplicates));
     removeDuplicateOwners(call, canonical);
     return schema.complete(canonical);
@@ -163,11 +164,15 @@ public final class ObjectPruningAndDefaulting {
   /** Parses a client's JSON document, and adds a message for each duplicate field. */
   public static @Nullable Object parseJson(byte[] body, List<String> duplicates) {
     return Json.parse(
-        body, JsonLimits.REQUEST, field -> duplicates.add(fieldMessage("duplicate", field)));
+        body, JsonLimits.REQUEST, field -> addFieldMessage(duplicates, "duplicate", field));
   }
 
-  private static String fieldMessage(String problem, String field) {
-    return problem + " field \"" + field + "\"";
+  /** Each path repeats the keys above it, so all paths together can be far larger than the body. */
+  private static void addFieldMessage(List<String> messages, String problem, String field) {
+    if (messages.size() < MAX_REPORTED_FIELDS) {
+      String path = field.substring(0, Math.min(field.length(), MAX_REPORTED_PATH_CHARS));
+      messages.add(problem + " field \"" + path + "\"");
+    }
   }
 
   private static void report(ResourceCall call, List<String> problems) {
