@@ -26,6 +26,7 @@ class AdmissionOrderTest {
       List.of(
           "CreateOnUpdateAdmission",
           "RestoreAdmission",
+          "UnreadableRuleAdmission",
           "DeviceAdminAccessAdmission",
           "ResourceClaimStatusAdmission",
           "RbacEscalationAdmission");

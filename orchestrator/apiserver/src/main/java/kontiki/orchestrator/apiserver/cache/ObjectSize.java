@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public record ObjectSize(long memoryBytes, long storedBytes, long heapBytes) {
   /** The key, the map entry and the fields of a {@link CachedObject}. */
   private static final int CACHE_ENTRY_BYTES = 384;
 
+  private static final int MAX_DEPTH = JsonLimits.TRUSTED.depth();
   private static final byte[] MANAGED_FIELDS =
       "\"managedFields\":[".getBytes(StandardCharsets.US_ASCII);
   private static final Set<String> BUILT_IN_GROUPS = Set.copyOf(ResourceCatalog.builtin().groups());
@@ -90,7 +92,8 @@ public record ObjectSize(long memoryBytes, long storedBytes, long heapBytes) {
       long structure = 0;
       long managedFieldsStart = -1;
       int depth = 0;
-      for (int i = 0; i < json.length; i++) {
+      // The parser fails at a greater depth, so it allocates nothing for the rest.
+      for (int i = 0; i < json.length && depth <= MAX_DEPTH; i++) {
         switch (json[i]) {
           case '"' -> i = endOfString(json, i + 1);
           case ',', ':' -> structure += VALUE_BYTES;

@@ -23,7 +23,8 @@ class StorageCompactorTest {
       feed.start();
       assertThat(feed.await(0, 20_000)).isTrue();
       for (String name : List.of("a", "b", "c")) {
-        storage.create(PREFIX + name, "{\"metadata\":{}}".getBytes(UTF_8), Storage.NO_TTL);
+        byte[] value = ("{\"metadata\":{\"name\":\"" + name + "\"}}").getBytes(UTF_8);
+        storage.create(PREFIX + name, value, Storage.NO_TTL);
       }
       long last = storage.currentRevision();
       assertThat(feed.await(last, 20_000)).isTrue();
