@@ -69,10 +69,10 @@ final class ObjectMemoryAccount {
 
   void writeMetrics(MetricsWriter out) {
     out.gauge("kontiki_apiserver_object_memory_bytes", "The estimated memory of all objects.")
-        .sample(feed.heapBytes());
+        .sample((double) feed.heapBytes());
     out.gauge(
             "kontiki_apiserver_object_memory_limit_bytes",
             "The estimated memory of all objects beyond which writes that grow are refused.")
-        .sample(budget.objectBytes());
+        .sample((double) budget.objectBytes());
   }
 }
