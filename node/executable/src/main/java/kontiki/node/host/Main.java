@@ -16,6 +16,7 @@ import kontiki.base.cli.RootCommand;
 import kontiki.base.platform.Platform;
 import kontiki.pki.ca.TerminalWriter;
 import kontiki.pki.transport.CommandTls;
+import kontiki.pki.transport.DeadPeerDetection;
 import picocli.CommandLine;
 import picocli.CommandLine.IExitCodeGenerator;
 import picocli.CommandLine.IVersionProvider;
@@ -93,6 +94,7 @@ public final class Main implements Runnable, RootCommand {
       System.setErr(
           new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
       HeapMonitor.start();
+      DeadPeerDetection.runAsComponent();
     } else if (commandName(arguments).equals(Optional.of("supervise"))) {
       HeapMonitor.start();
     } else if (commandName(arguments).filter(SHORT_CLIENTS::contains).isPresent()

@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Objects;
 import kontiki.orchestrator.client.internal.kubeconfig.ExecPlugin;
+import kontiki.orchestrator.client.internal.transport.ReadTimeout;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.Http1Client;
@@ -117,8 +118,9 @@ public final class ContextClient implements AutoCloseable {
     }
     ExecPlugin.Credential credential = plugin == null ? null : plugin.credential();
     Headers all = withToken(headers.build(), credential);
+    var timeouts = new Http1Client.Timeouts(request.timeout(), ReadTimeout.of(request));
     Http2Client.Response response =
-        http1(credential).send(request.method(), request.path(), all, body, request.timeout());
+        http1(credential).send(request.method(), request.path(), all, body, timeouts);
     observe(response.status(), credential);
     return response;
   }

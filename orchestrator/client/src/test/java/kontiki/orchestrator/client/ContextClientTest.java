@@ -9,15 +9,18 @@ import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import kontiki.orchestrator.client.internal.transport.FailoverTransport;
+import kontiki.orchestrator.client.internal.transport.ReadTimeout;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
@@ -28,6 +31,7 @@ import kontiki.pki.transport.UpgradedConnection;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +68,13 @@ class ContextClientTest {
             .identity(serving)
             .clientAuth(TlsServer.ClientAuth.OPTIONAL)
             .http(exchange -> {
+              if (exchange.path().equals("/hangs")) {
+                var closed = new CountDownLatch(1);
+                exchange.onClose(closed::countDown);
+                exchange.stream(200, Headers.empty()).flush();
+                closed.await();
+                return;
+              }
               String seen =
                   exchange.header("authorization").orElse("")
                       + exchange.header("proxy-authorization").orElse("")
@@ -129,6 +140,31 @@ class ContextClientTest {
     Map<String, Object> credential =
         Map.of("apiVersion", V1, "kind", "ExecCredential", "status", status);
     return "cat <<EOF\n" + Json.text(credential) + "\nEOF";
+  }
+
+  @Test
+  @Timeout(60)
+  void watchFailsIfTheServerDoesNotCloseItInTime() throws Exception {
+    var watch = ApiRequest.get("/hangs?watch=true&timeoutSeconds=1");
+    try (ContextClient client = ContextClient.of(config("127.0.0.1", "", "token: t"));
+        var body = client.send(watch, "test").body()) {
+      assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/api/v1/pods?watch=true&timeoutSeconds=300, 310",
+    "/api/v1/pods?timeoutSeconds=30&watch=1&resourceVersion=7, 40",
+    "/api/v1/pods?watch=true&timeoutSeconds=0, 3610",
+    "/api/v1/pods?watch=1, 3610",
+    "/api/v1/pods?limit=500&timeoutSeconds=1, 120",
+    "/api/v1/namespaces/a/pods/b/log?follow=false, 120",
+    "/api/v1/namespaces/a/pods/b/log?container=c&follow=true, 0",
+    "/api/v1/namespaces/a/pods/b/proxy/events, 0"
+  })
+  void readTimeoutDependsOnTheKindOfRequest(String path, long seconds) {
+    assertThat(ReadTimeout.of(ApiRequest.get(path))).hasSeconds(seconds);
   }
 
   @Test

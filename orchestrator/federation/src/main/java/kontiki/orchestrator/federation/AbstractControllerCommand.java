@@ -5,13 +5,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import kontiki.base.metrics.MetricsRegistry;
 import kontiki.orchestrator.cli.GoDurationConverter;
@@ -23,6 +18,7 @@ import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElector;
 import kontiki.orchestrator.federation.api.PeriodicController;
+import kontiki.pki.transport.DeadPeerDetection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -36,7 +32,6 @@ import picocli.CommandLine.Spec;
 @Command(mixinStandardHelpOptions = true)
 abstract class AbstractControllerCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(AbstractControllerCommand.class);
-  private static final Duration PASS_TIMEOUT = Duration.ofMinutes(2);
   private static final LeaderElector.Timing ELECTION =
       new LeaderElector.Timing(
           Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
@@ -68,6 +63,7 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     if (interval.toMillis() < 100 || interval.toSeconds() > 600) {
       throw new ParameterException(spec.commandLine(), "--interval must be between 100ms and 10m");
     }
+    DeadPeerDetection.runAsComponent();
     KubeConfig config = kubeconfig.load();
     LOG.info("event=started component=federation-{} server={}", spec.name(), config.server());
     ControllerStatus status = new ControllerStatus(spec.name());
@@ -96,7 +92,7 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     boolean synced = false;
     try (PeriodicController controller = newController(config)) {
       while (status.isLeading()) {
-        runPass(controller);
+        controller.sync();
         status.recordSuccess(InstantSource.system().instant());
         if (!synced) {
           LOG.info("event=synced");
@@ -105,29 +101,13 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
         Thread.sleep(interval);
       }
       return "";
-    } catch (ExecutionException | TimeoutException e) {
-      String error = Objects.requireNonNullElse(e.getCause(), e).toString();
+    } catch (IOException | RuntimeException e) {
+      String error = e.toString();
       status.recordFailure(error);
       if (synced || !error.equals(lastError)) {
         LOG.warn("event=retrying error={}", error);
       }
       return error;
-    }
-  }
-
-  /** The timeout covers a link that fails in the middle of a response. */
-  private static void runPass(PeriodicController controller)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    FutureTask<Boolean> pass =
-        new FutureTask<>(() -> {
-          controller.sync();
-          return true;
-        });
-    Thread.startVirtualThread(pass);
-    try {
-      pass.get(PASS_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } finally {
-      pass.cancel(true);
     }
   }
 

@@ -76,6 +76,7 @@ public final class CommandTls {
     for (boolean first = true; ; first = false) {
       Socket tcp = connector.connect();
       try {
+        DeadPeerDetection.enable(tcp);
         var tls = (SSLSocket) context.getSocketFactory().createSocket(tcp, host, port, true);
         tls.setSSLParameters(parameters(context, protocol, first ? FAST_GROUPS : ALL_GROUPS));
         tls.startHandshake();

@@ -42,6 +42,7 @@ public final class FrameConnection {
   static FrameConnection attach(
       Channel channel, SslHandler tls, int maxFrameBytes, FrameHandler handler) {
     FrameConnection connection = new FrameConnection(channel);
+    DeadPeerDetection.enableForMember(channel);
     channel
         .pipeline()
         .addLast(

@@ -4,7 +4,9 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import java.net.InetSocketAddress;
@@ -54,7 +56,7 @@ public final class GrpcChannels {
     ManagedChannel channel =
         builder
             .eventLoopGroup(EventLoops.group())
-            .channelType(EventLoops.clientChannel(), InetSocketAddress.class)
+            .channelFactory(GrpcChannels::newTcpChannel, InetSocketAddress.class)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
             // gRPC's own pool of buffers would take up to 8 MB more.
             .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
@@ -64,6 +66,12 @@ public final class GrpcChannels {
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .build();
     limitBackoff(channel, endpoints.size() > 1);
+    return channel;
+  }
+
+  private static Channel newTcpChannel() {
+    Channel channel = new ReflectiveChannelFactory<>(EventLoops.clientChannel()).newChannel();
+    DeadPeerDetection.enable(channel);
     return channel;
   }
 

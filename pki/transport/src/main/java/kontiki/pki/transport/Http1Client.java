@@ -58,6 +58,15 @@ public final class Http1Client implements AutoCloseable {
   private long generation;
 
   /**
+   * The timeouts of one request.
+   *
+   * @param headers how long to wait for the response headers
+   * @param read how long a read of the body waits before it throws {@link SocketTimeoutException};
+   *     zero for no limit
+   */
+  public record Timeouts(Duration headers, Duration read) {}
+
+  /**
    * Creates a client, which connects on the first request.
    *
    * @param serverName the name for SNI, the Host header and the certificate; null for the URL's
@@ -75,6 +84,13 @@ public final class Http1Client implements AutoCloseable {
   public Http2Client.Response send(
       String method, String target, Headers headers, byte[] body, Duration timeout)
       throws IOException, InterruptedException {
+    return send(method, target, headers, body, new Timeouts(timeout, Duration.ZERO));
+  }
+
+  /** Like the other {@code send}, and also limits how long a read of the response body waits. */
+  public Http2Client.Response send(
+      String method, String target, Headers headers, byte[] body, Timeouts timeouts)
+      throws IOException, InterruptedException {
     String authority = host + (server.getPort() < 0 ? "" : ":" + server.getPort());
     StringBuilder head = new StringBuilder(method).append(' ').append(server.getRawPath());
     head.append(Http2Client.requireEscaped(target)).append(" HTTP/1.1\r\nhost: ").append(authority);
@@ -87,8 +103,8 @@ public final class Http1Client implements AutoCloseable {
     while (true) {
       Connection connection = null;
       try {
-        connection = acquire(!isRead, timeout);
-        return connection.exchange(method, headBytes, body, timeout);
+        connection = acquire(!isRead, timeouts.headers());
+        return connection.exchange(method, headBytes, body, timeouts);
       } catch (IOException failure) {
         if (Thread.interrupted()) {
           throw new InterruptedException("the request was cancelled");
@@ -204,8 +220,9 @@ public final class Http1Client implements AutoCloseable {
       this.out = new BufferedOutputStream(sockets.tls().getOutputStream());
     }
 
-    Http2Client.Response exchange(String method, byte[] head, byte[] body, Duration timeout)
+    Http2Client.Response exchange(String method, byte[] head, byte[] body, Timeouts timeouts)
         throws IOException {
+      Duration timeout = timeouts.headers();
       // Read first, so that the abort cannot come before the timeout has passed by this clock.
       long start = System.nanoTime();
       // A socket has no timeout for writes.
@@ -214,6 +231,7 @@ public final class Http1Client implements AutoCloseable {
       try {
         sockets.tcp().setSoTimeout(0);
         Http1Response response = request(method, head, body);
+        sockets.tcp().setSoTimeout(Math.clamp(timeouts.read().toMillis(), 0, Integer.MAX_VALUE));
         return new Http2Client.Response(
             response.status(), response.headers(), new Body(this, response));
       } catch (IOException e) {

@@ -101,6 +101,9 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   /** Like {@link #send}, with a custom body handler. */
   public <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body)
       throws IOException, InterruptedException {
+    if (tunnel == null) {
+      DeadPeerDetection.enable(request.uri());
+    }
     try {
       return client(request.uri()).send(route(request), body);
     } catch (ConnectException | HttpTimeoutException unreachable) {
@@ -124,6 +127,10 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
 
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, HttpResponse.BodyHandler<T> body) {
+    if (tunnel == null) {
+      // It looks up the server's name, which may block.
+      Thread.startVirtualThread(() -> DeadPeerDetection.enable(request.uri()));
+    }
     return client(request.uri()).sendAsync(route(request), body);
   }
 

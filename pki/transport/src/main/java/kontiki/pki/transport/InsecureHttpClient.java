@@ -58,6 +58,7 @@ public class InsecureHttpClient implements HttpRequester, AutoCloseable {
   public HttpResponse<InputStream> send(HttpRequest request)
       throws IOException, InterruptedException {
     if (tunnel == null) {
+      DeadPeerDetection.enable(request.uri());
       return client.send(request, HttpResponse.BodyHandlers.ofInputStream());
     }
     // Without TLS, the JDK would reuse the connection to the tunnel for another server.

@@ -116,12 +116,14 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
    * @param session null on a plaintext port
    */
   private void install(ChannelHandlerContext ctx, boolean http2, @Nullable SSLSession session) {
+    List<X509Certificate> chain = session == null ? List.of() : certificates(session);
     HttpExchange.Peer peer =
         new HttpExchange.Peer(
             SocketAddresses.toInetAddress(ctx.channel().remoteAddress()),
             SocketAddresses.toInetAddress(ctx.channel().localAddress()),
-            session == null ? List.of() : certificates(session),
+            chain,
             session != null);
+    DeadPeerDetection.enableForClient(ctx.channel(), chain);
     if (http2) {
       ctx.pipeline()
           .addLast(

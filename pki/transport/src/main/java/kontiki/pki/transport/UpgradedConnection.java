@@ -68,6 +68,7 @@ public final class UpgradedConnection implements Closeable {
   static UpgradedConnection handshake(Socket socket, Duration timeout, Request request)
       throws IOException {
     socket.setSoTimeout((int) timeout.toMillis());
+    DeadPeerDetection.enable(socket);
     socket.setSoLinger(true, LINGER_SECONDS);
     UpgradedConnection connection = new UpgradedConnection(socket, request);
     if (connection.isUpgraded()) {

@@ -11,6 +11,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
@@ -93,6 +94,21 @@ class Http1ClientTest {
   /** Returns the user and the address that the server sees. */
   private static String peer(Http1Client client, String method) throws Exception {
     return new String(open(client, method, "/").readAllBytes(), UTF_8);
+  }
+
+  @Test
+  void bodyThatPausesLongerThanTheReadTimeoutFails() throws Exception {
+    var timeouts = new Http1Client.Timeouts(TIMEOUT, Duration.ofMillis(100));
+    try (TlsServer server = serve("127.0.0.1", 0);
+        var client =
+            new Http1Client(
+                pki.admin(),
+                URI.create("https://127.0.0.1:" + server.addresses().getFirst().getPort()),
+                null,
+                null);
+        InputStream body = client.send("GET", "/watch", Headers.empty(), EMPTY, timeouts).body()) {
+      assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
+    }
   }
 
   @Test

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
@@ -16,15 +14,13 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
 
-/** Sends the list and watch requests for one Table. No request outlasts its deadline. Immutable. */
+/** Sends the list and watch requests for one Table. Immutable. */
 final class TableSource {
   private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
   private static final int MAX_PAGE_BYTES = 128 << 20;
 
   /** Watches are short, because only a new request notices that a permission was revoked. */
   private static final int WATCH_SECONDS = 30;
-
-  private static final int DEADLINE_SECONDS = WATCH_SECONDS + 10;
 
   private final CtlApiConnection api;
   private final String path;
@@ -87,19 +83,11 @@ final class TableSource {
   }
 
   private <R> R read(String query, BodyReader<R> reader) {
-    CompletableFuture<Boolean> finished = new CompletableFuture<>();
-    ApiTransport.Answer response = api.stream(path + query, TABLE);
-    var _ =
-        finished
-            .orTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS)
-            .whenComplete((_, _) -> response.close());
-    try {
+    try (ApiTransport.Answer response = api.stream(path + query, TABLE)) {
       return reader.read(response.body());
     } catch (IOException e) {
       throw new ApiException(
           0, ApiException.UNREACHABLE, "lost the connection to the API server: " + e);
-    } finally {
-      finished.complete(true);
     }
   }
 }

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
+import kontiki.pki.transport.DeadPeerDetection;
 import kontiki.pki.transport.EventLoops;
 import kontiki.pki.transport.Http2Client;
 import kontiki.pki.transport.internal.netty.ConnectionWriteQueue;
@@ -120,6 +121,7 @@ public final class Http2ClientConnection {
     handshake.engine().setSSLParameters(parameters);
     var idle = new IdleStateHandler(pingInterval.toNanos(), 0, 0, TimeUnit.NANOSECONDS);
     channel.pipeline().addLast(idle, handshake, created.new ChannelListener());
+    DeadPeerDetection.enable(channel);
     var _ = EventLoops.group().register(channel);
     var _ =
         channel

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import kontiki.base.net.HttpHead;
 import kontiki.base.tls.HostCas;
+import kontiki.pki.transport.DeadPeerDetection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,7 @@ public final class ProxyDialer {
       int millis = (int) Math.max(1, timeout.toMillis());
       socket.connect(new InetSocketAddress(first.getHost(), port(first)), millis);
       socket.setTcpNoDelay(true);
+      DeadPeerDetection.enable(socket);
       socket.setSoTimeout(millis);
       if (proxy != null && proxy.getScheme().equals("https")) {
         socket = tlsSocket(socket, proxy);

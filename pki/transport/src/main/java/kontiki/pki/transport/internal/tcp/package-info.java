@@ -1,0 +1,5 @@
+/** Closes the TCP connections whose peer has stopped acknowledging packets. */
+@NullMarked
+package kontiki.pki.transport.internal.tcp;
+
+import org.jspecify.annotations.NullMarked;
