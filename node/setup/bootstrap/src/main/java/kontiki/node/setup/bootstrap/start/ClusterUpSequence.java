@@ -60,6 +60,7 @@ public final class ClusterUpSequence {
   private final StepPrinter printer;
   private @Nullable SupervisorProcess supervisor;
   private Instant readySince = Instant.EPOCH;
+  private boolean hasContext;
 
   public ClusterUpSequence(ClusterSpec spec, StepPrinter printer) {
     this.spec = spec;
@@ -123,15 +124,15 @@ public final class ClusterUpSequence {
     if (spec.runsNodes()) {
       steps.addAll(nodeSteps());
     }
+    String context =
+        spec.network().isHostNode()
+            ? ""
+            : " add the context %s to your kubeconfig,".formatted(spec.slot().context());
     steps.add(
         new Step(
             "start-components",
-            "Start the components, and wait until the nodes are Ready.",
+            "Start the components,%s and wait until the nodes are Ready.".formatted(context),
             () -> startComponents(notReady)));
-    if (!spec.network().isHostNode()) {
-      String effect = "Add the context %s to your kubeconfig.".formatted(spec.slot().context());
-      steps.add(new Step("add-context", effect, this::mergeKubeconfig));
-    }
     steps.add(steps.removeLast().andThen(() -> ProgressMarker.START.clear(layout)));
     return steps;
   }
@@ -192,7 +193,8 @@ public final class ClusterUpSequence {
     try (SupervisorProcess started = Objects.requireNonNull(supervisor)) {
       started.begin();
       try {
-        new ReadinessWaiter(spec, PkiDirectory.open(layout.pki()), printer, readySince).await();
+        new ReadinessWaiter(spec, PkiDirectory.open(layout.pki()), printer, readySince)
+            .await(this::addContext);
       } catch (ControlPlaneWaitException waiting) {
         // This host has done its part.
         ProgressMarker.START.clear(layout);
@@ -200,6 +202,15 @@ public final class ClusterUpSequence {
       } catch (IOException failure) {
         notReady.handle(failure);
       }
+      // The handler may have tolerated an API server that has not responded yet.
+      addContext();
+    }
+  }
+
+  private void addContext() throws IOException {
+    if (!spec.network().isHostNode() && !hasContext) {
+      mergeKubeconfig();
+      hasContext = true;
     }
   }
 

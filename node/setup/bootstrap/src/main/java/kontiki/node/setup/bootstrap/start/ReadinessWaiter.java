@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import kontiki.base.cli.Step;
 import kontiki.base.time.Poller;
 import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
@@ -42,7 +43,8 @@ import kontiki.pki.ca.PkiDirectory;
 /**
  * Waits for a cluster to start. Reports each component that becomes healthy and each node that
  * becomes Ready, waits for the built-in images, and fails with the reason if a component does not
- * start. Not thread-safe.
+ * start. Warns as soon as the API server's refusal keeps a node from becoming Ready. Not
+ * thread-safe.
  */
 final class ReadinessWaiter {
 
@@ -54,6 +56,9 @@ final class ReadinessWaiter {
 
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final int MAX_RESTARTS = 4;
+
+  /** How long the start may make no progress before, and between, the searches for a refusal. */
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration SUPERVISOR_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int SUPERVISOR_MISSED_LIMIT = 3;
@@ -72,6 +77,8 @@ final class ReadinessWaiter {
   private Optional<ProcessIdentity> supervisor = Optional.empty();
   private int supervisorMissed;
   private boolean apiServerResponded;
+  private long lastProbe = System.nanoTime();
+  private Optional<String> refusal = Optional.empty();
 
   /** A Ready condition counts only if its kubelet reported it at {@code readySince} or later. */
   ReadinessWaiter(ClusterSpec spec, PkiDirectory pki, StepPrinter printer, Instant readySince) {
@@ -82,8 +89,12 @@ final class ReadinessWaiter {
     this.printer = printer;
   }
 
-  /** Returns when every component is healthy and every node is ready. */
-  void await() throws IOException, InterruptedException {
+  /**
+   * Returns when every component is healthy and every node is ready.
+   *
+   * @param onFirstResponse runs once, when the API server has responded
+   */
+  void await(Step.Action onFirstResponse) throws IOException, InterruptedException {
     Poller poller = new Poller(TOTAL_TIMEOUT, INTERVAL);
     CompletableFuture<Void> imports = new CompletableFuture<>();
     boolean importing = false;
@@ -99,7 +110,7 @@ final class ReadinessWaiter {
           awaitImport(imports);
         }
         if (isApiServerUp) {
-          reportReadyNodes(api);
+          checkNodes(api, onFirstResponse);
         }
         if (isComplete(reports) && (imports.isDone() || !spec.runsNodes())) {
           imports.getNow(null);
@@ -110,13 +121,45 @@ final class ReadinessWaiter {
               ? new ControlPlaneWaitException(
                   "no API server has responded within %d s; the components keep trying, and '%s doctor' looks for the cause"
                       .formatted(TIMEOUT.toSeconds(), ProgramName.NAME))
-              : new IOException(timeoutMessage(reports));
+              : timeout(reports);
         }
       }
     } catch (CompletionException failed) {
       Throwable cause = Objects.requireNonNull(failed.getCause());
       throw new IOException("cannot import images: " + cause.getMessage(), cause);
     }
+  }
+
+  private void checkNodes(ApiClient api, Step.Action onFirstResponse)
+      throws IOException, InterruptedException {
+    boolean hadResponded = apiServerResponded;
+    reportReadyNodes(api);
+    if (apiServerResponded && !hadResponded) {
+      onFirstResponse.run();
+    }
+    long interval = PROBE_INTERVAL.toNanos();
+    if (System.nanoTime() - lastProgress < interval || System.nanoTime() - lastProbe < interval) {
+      return;
+    }
+    boolean wasRefused = refusal.isPresent();
+    refusal = firstUnreadyNode().flatMap(new NodeUpdateProbe(spec, api)::refusal);
+    lastProbe = System.nanoTime();
+    // The wait goes on: a webhook's own pod may be starting, or the operator may remove it.
+    refusal.filter(_ -> !wasRefused).ifPresent(text -> printer.step("warning: " + text));
+  }
+
+  private Optional<String> firstUnreadyNode() {
+    return spec.localNodes().stream()
+        .map(LocalNode::name)
+        .filter(node -> !readyNodes.contains(node))
+        .findFirst();
+  }
+
+  private IOException timeout(List<ComponentReport> reports) {
+    return refusal.isPresent()
+        ? new StartRefusedException(
+            refusal.get() + "; the components keep running, and the node then becomes Ready")
+        : new IOException(timeoutMessage(reports));
   }
 
   private boolean isWaitingForOtherHosts() throws IOException {
@@ -202,19 +245,15 @@ final class ReadinessWaiter {
         return failureMessage(report, "did not become healthy in time");
       }
     }
-    List<String> missing =
-        spec.localNodes().stream()
-            .map(LocalNode::name)
-            .filter(node -> !readyNodes.contains(node))
-            .toList();
+    Optional<String> missing = firstUnreadyNode();
     return missing.isEmpty()
         ? "the supervisor has not reported any status; its log is "
             + layout.log(ProcessTopology.SUPERVISOR)
         : "node "
-            + missing.getFirst()
+            + missing.get()
             + " did not become Ready; its logs are "
             + reports.stream()
-                .filter(report -> report.name().startsWith(missing.getFirst() + "/"))
+                .filter(report -> report.name().startsWith(missing.get() + "/"))
                 .map(report -> layout.log(report.processName()).toString())
                 .distinct()
                 .collect(Collectors.joining(", "));

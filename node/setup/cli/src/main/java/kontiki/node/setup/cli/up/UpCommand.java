@@ -15,6 +15,7 @@ import kontiki.node.setup.bootstrap.start.ClusterResizer;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.ControlPlaneWaitException;
 import kontiki.node.setup.bootstrap.start.HostLock;
+import kontiki.node.setup.bootstrap.start.StartRefusedException;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.HostCommand;
@@ -307,10 +308,12 @@ public final class UpCommand extends HostCommand {
 
   /**
    * Under systemd, only warns: if this command failed, systemd would stop the supervisor, which is
-   * still retrying.
+   * still retrying. A container would likewise exit, and with it the API server that the operator
+   * needs to remove the cause of a refusal.
    */
   private void tolerateInService(IOException failure) throws IOException {
-    if (!SystemdServiceControl.isInsideUnit()) {
+    boolean needsOperator = failure instanceof StartRefusedException && ProgramName.isInContainer();
+    if (!SystemdServiceControl.isInsideUnit() && !needsOperator) {
       throw failure;
     }
     warn("not ready yet: " + failure.getMessage());
