@@ -90,7 +90,9 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
   private String runUntilError(KubeConfig config, ControllerStatus status, String lastError)
       throws InterruptedException {
     boolean synced = false;
-    try (PeriodicController controller = newController(config)) {
+    // An unusable kubeconfig is not retried.
+    PeriodicController controller = newController(config);
+    try (controller) {
       while (status.isLeading()) {
         controller.sync();
         status.recordSuccess(InstantSource.system().instant());
