@@ -73,7 +73,7 @@ public final class ChaosCommand extends GroupCommand {
       out.println("Checkers for every run: revisions, work");
       out.println("Checkers for --max-pause: pauses");
       out.println("Checkers for a full cluster (--target cluster): objects, watches, leases,");
-      out.println("  pod-names, convergence, service, names, work");
+      out.println("  pod-names, convergence, service, names, recovery, work");
       out.flush();
     }
   }

@@ -5,6 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import kontiki.base.process.CommandRunner;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,11 @@ public final class FaultyDisk implements AutoCloseable {
   private static final int WORK_MILLIS = 15;
 
   private static final String FILLER = "filler";
+  private static final String INODE_FILLER = "inode-filler";
+
+  /** How many inodes or blocks other processes may free right after the disk was full. */
+  private static final int NEARLY_NONE = 10_000;
+
   private static final int BLOCK_BYTES = 4096;
 
   /** The shutdown flag that does not flush the journal, as a flag of 1 would. */
@@ -151,6 +158,37 @@ public final class FaultyDisk implements AutoCloseable {
     }
   }
 
+  /** Frees the space taken by {@link #fill}. */
+  public void freeSpace() throws IOException {
+    Files.deleteIfExists(mountPoint.resolve(FILLER));
+  }
+
+  /** Creates empty files until the disk has no inode left. */
+  public void fillInodes() throws IOException {
+    try {
+      Path directory = Files.createDirectory(mountPoint.resolve(INODE_FILLER));
+      for (long name = 0; ; name++) {
+        Files.createFile(directory.resolve(Long.toString(name)));
+      }
+    } catch (FileSystemException full) {
+      // Java has no exception for ENOSPC, so the free inodes and blocks must show the cause.
+      String free = run("stat", "--file-system", "--format=%d %f", mountPoint.toString());
+      if (Stream.of(free.split(" ")).allMatch(count -> Long.parseLong(count) > NEARLY_NONE)) {
+        throw full;
+      }
+    }
+  }
+
+  /** Deletes the files of {@link #fillInodes}. */
+  public void freeInodes() throws IOException {
+    run(
+        "rm",
+        "--force",
+        "--recursive",
+        "--one-file-system",
+        mountPoint.resolve(INODE_FILLER).toString());
+  }
+
   /** Stalls all writes repeatedly until the disk is healed. */
   public void slowDown() {
     stallInjector = new StallInjector();
@@ -195,7 +233,7 @@ public final class FaultyDisk implements AutoCloseable {
     if (slow != null) {
       slow.stop();
     }
-    Files.deleteIfExists(mountPoint.resolve(FILLER));
+    freeSpace();
   }
 
   /** A thread that repeatedly freezes and thaws the file system. */

@@ -72,7 +72,14 @@ public enum FaultKind {
       "kill -9 every API server that starts, for half of --time, at most 5 min",
       Requirement.CLUSTER),
   UPSTREAM_GONE("make the nodes' upstream DNS server stop responding", Requirement.CLUSTER),
-  KILL_NODE("kill -9 every process on a random node, including its pods", Requirement.CLUSTER);
+  KILL_NODE("kill -9 every process on a random node, including its pods", Requirement.CLUSTER),
+  EXHAUST_DISK("fill a component's disk, then free the space", Requirement.CLUSTER),
+  EXHAUST_INODES("use up the inodes of a component's disk, then free them", Requirement.CLUSTER),
+  EXHAUST_HEAP("fill the API server's heap with objects, then delete them", Requirement.CLUSTER),
+  EXHAUST_FILES("let a component open no more file descriptors", Requirement.CLUSTER),
+  EXHAUST_PIDS("let a component start no more threads or processes", Requirement.CLUSTER),
+  EXHAUST_CONNECTIONS("hold all connections that a component accepts", Requirement.CLUSTER),
+  EXHAUST_PAIR("two of these six faults at once", Requirement.CLUSTER);
 
   /** A prerequisite of a fault that not every cluster or host meets. */
   public enum Requirement {

@@ -160,7 +160,16 @@ public final class StoreFaultDriver {
       }
       case FLIPPED_BIT -> stopAndRestart(any, step, cluster::verifyCorruptLogIsRejected);
       case DEFRAGMENT -> recoveryFaults.defragment(any, step);
-      case API_AWAY, UPSTREAM_GONE, KILL_NODE ->
+      case API_AWAY,
+          UPSTREAM_GONE,
+          KILL_NODE,
+          EXHAUST_DISK,
+          EXHAUST_INODES,
+          EXHAUST_HEAP,
+          EXHAUST_FILES,
+          EXHAUST_PIDS,
+          EXHAUST_CONNECTIONS,
+          EXHAUST_PAIR ->
           throw new IllegalArgumentException("a store does not support the fault " + step.kind());
     }
   }

@@ -38,4 +38,7 @@ public sealed interface ApiStep {
    * DNS, which returns an address.
    */
   record Ask(String key) implements ApiStep {}
+
+  /** Waits, after a fault has given its resource back, until the named function works again. */
+  record Recover(String key) implements ApiStep {}
 }

@@ -19,6 +19,7 @@ final class ApiStepCodec {
       case ApiStep.List _ -> start(line, "list", step);
       case ApiStep.Settle settle -> start(line, "settle", step).with("wanted", settle.wanted());
       case ApiStep.Ask _ -> start(line, "ask", step);
+      case ApiStep.Recover _ -> start(line, "recover", step);
     }
   }
 
@@ -37,6 +38,7 @@ final class ApiStepCodec {
           case "list" -> new ApiStep.List(key);
           case "settle" -> new ApiStep.Settle(key, line.number("wanted"));
           case "ask" -> new ApiStep.Ask(key);
+          case "recover" -> new ApiStep.Recover(key);
           case String name -> throw new IllegalArgumentException("unknown step \"" + name + "\"");
         });
   }

@@ -8,11 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import kontiki.base.process.CommandRunner;
 import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.FaultyDisk;
+import kontiki.chaos.fault.FaultKind;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
@@ -34,6 +39,13 @@ final class ChaosKubernetesCluster implements AutoCloseable {
   /** The size of a node's disk: several times the free space that the node requires. */
   private static final int DISK_MEBIBYTES = 4096;
 
+  private static final int LOG_DISK_MEBIBYTES = 512;
+
+  /** The last byte of the first node's address. */
+  private static final int FIRST_NODE_HOST = 11;
+
+  private static final int API_PORT = 6443;
+  private static final int KUBELET_PORT = 10250;
   private static final int FIRST_STORE_PORT = 2379;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final String RUNNING = "running";
@@ -43,6 +55,12 @@ final class ChaosKubernetesCluster implements AutoCloseable {
     /** Returns the name without the member or node, such as {@code store} or {@code kubelet}. */
     String type() {
       return name.startsWith("store-") ? "store" : name.substring(name.indexOf('/') + 1);
+    }
+
+    Optional<String> node() {
+      return name.contains("/")
+          ? Optional.of(name.substring(0, name.indexOf('/')))
+          : Optional.empty();
     }
 
     boolean isRunning() {
@@ -55,25 +73,25 @@ final class ChaosKubernetesCluster implements AutoCloseable {
   private final String launcher;
   private final int members;
   private final int nodes;
-  private final boolean dedicatedDisks;
-  private final List<FaultyDisk> disks = new ArrayList<>();
+  private final List<FaultKind> faults;
+  private final Map<Path, FaultyDisk> disks = new LinkedHashMap<>();
   private volatile @Nullable Process currentCommand;
   private boolean closed;
 
   /**
    * @param runDirectory the run directory; the cluster's data goes in a subdirectory
    * @param launcher the {@code kontiki} executable
-   * @param dedicatedDisks whether each node gets its own file system, backed by a file in the run
-   *     directory
+   * @param faults those of the run, which may need a small heap, or file systems that are backed by
+   *     files in the run directory
    */
   ChaosKubernetesCluster(
-      Path runDirectory, String launcher, int members, int nodes, boolean dedicatedDisks) {
+      Path runDirectory, String launcher, int members, int nodes, List<FaultKind> faults) {
     this.runDirectory = runDirectory.toAbsolutePath();
     this.data = this.runDirectory.resolve("cluster");
     this.launcher = launcher;
     this.members = members;
     this.nodes = nodes;
-    this.dedicatedDisks = dedicatedDisks;
+    this.faults = faults;
   }
 
   /**
@@ -82,20 +100,65 @@ final class ChaosKubernetesCluster implements AutoCloseable {
    * @throws IOException with the error from {@code up} if it fails
    */
   void start() throws IOException, InterruptedException {
-    for (String node : dedicatedDisks ? nodes() : List.<String>of()) {
-      disks.add(
-          FaultyDisk.mount(data.resolve("nodes").resolve(node), runDirectory, DISK_MEBIBYTES));
+    List<FaultKind> resources = ResourceFaultInjector.resources(faults);
+    mountDisks(
+        resources.contains(FaultKind.EXHAUST_DISK) || resources.contains(FaultKind.EXHAUST_INODES));
+    // Use separate processes so that each component can be killed independently.
+    var options =
+        new ArrayList<>(
+            List.of(
+                "--isolated", "--members=" + members, "--nodes=" + nodes, "--processes=separate"));
+    if (resources.contains(FaultKind.EXHAUST_HEAP)) {
+      options.add("--jvm-options=control-plane=-Xmx" + HeapFiller.HEAP_MEBIBYTES + "m");
     }
-    runKontiki(
-        "up",
-        "--isolated",
-        "--members",
-        Integer.toString(members),
-        "--nodes",
-        Integer.toString(nodes),
-        // Use separate processes so that each component can be killed independently.
-        "--processes",
-        "separate");
+    runKontiki("up", options.toArray(String[]::new));
+  }
+
+  private void mountDisks(boolean forAllComponents) throws IOException {
+    if (forAllComponents || faults.contains(FaultKind.FULL_DISK)) {
+      for (String node : nodes()) {
+        mount(data.resolve("nodes").resolve(node), DISK_MEBIBYTES);
+      }
+    }
+    if (forAllComponents) {
+      for (int member = 1; member <= members; member++) {
+        mount(data.resolve("store/m" + member), DISK_MEBIBYTES);
+      }
+      mount(data.resolve("log"), LOG_DISK_MEBIBYTES);
+    }
+  }
+
+  private void mount(Path directory, int mebibytes) throws IOException {
+    disks.put(directory, FaultyDisk.mount(directory, runDirectory, mebibytes));
+  }
+
+  /** Returns the disk of a component's data, or that of the logs if it has no data. */
+  FaultyDisk disk(Component component) {
+    Path directory =
+        component.type().equals("store")
+            ? data.resolve(component.name().replace('-', '/'))
+            : component.node().map(data.resolve("nodes")::resolve).orElse(data.resolve("log"));
+    return Objects.requireNonNull(disks.get(directory), "the run has no disk at " + directory);
+  }
+
+  /** Returns where a component serves other components, if it does. */
+  Optional<InetSocketAddress> address(Component component) {
+    return switch (component.type()) {
+      case "apiserver" -> Optional.of(new InetSocketAddress(HOST_ADDRESS, API_PORT));
+      case "store" -> {
+        URI member =
+            storeMembers()
+                .get(Integer.parseInt(component.name().substring("store-m".length())) - 1);
+        yield Optional.of(new InetSocketAddress(member.getHost(), member.getPort()));
+      }
+      case "kubelet" ->
+          component
+              .node()
+              .map(node ->
+                  new InetSocketAddress(
+                      "10.200.0." + (FIRST_NODE_HOST + nodes().indexOf(node)), KUBELET_PORT));
+      default -> Optional.empty();
+    };
   }
 
   private void runKontiki(String command, String... options)
@@ -249,7 +312,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
       try {
         runKontiki("down", "--yes", "--grace-period", "0");
       } finally {
-        for (var disk : disks) {
+        for (var disk : disks.values()) {
           disk.closeIfMounted();
         }
       }

@@ -53,10 +53,7 @@ record ChaosPodWorkloads(RecordingApiClient session) {
     for (int i = 0; i < NAMED_PODS; i++) {
       send("POST", core("pods"), namedPod(i));
     }
-    for (String node : nodes) {
-      var pod = container().put("nodeName", node);
-      send("POST", core("pods"), object("v1", "Pod", clientPod(node), pod));
-    }
+    createClientPods(nodes);
     var port = JsonObject.of("port", 80, "targetPort", 8080);
     var service =
         JsonObject.of("selector", JsonObject.of("app", STEADY), "ports", JsonArray.of(port));
@@ -67,6 +64,25 @@ record ChaosPodWorkloads(RecordingApiClient session) {
       awaitReady(clientPod(node));
     }
     return String.valueOf(created.stringAt("spec", "clusterIP"));
+  }
+
+  private void createClientPods(List<String> nodes) throws IOException, InterruptedException {
+    for (String node : nodes) {
+      var pod = container().put("nodeName", node);
+      send("POST", core("pods"), object("v1", "Pod", clientPod(node), pod));
+    }
+  }
+
+  /** Deletes the evicted pods, which Kubernetes keeps, and recreates those that have no owner. */
+  void replaceEvictedPods(List<String> nodes) throws IOException, InterruptedException {
+    send(
+        "DELETE",
+        core("pods?fieldSelector=status.phase%3DFailed"),
+        JsonObject.of("gracePeriodSeconds", 0));
+    createClientPods(nodes);
+    for (String node : nodes) {
+      awaitReady(clientPod(node));
+    }
   }
 
   private String core(String resource) {

@@ -14,6 +14,7 @@ import kontiki.chaos.kubernetes.checker.ConvergenceChecker;
 import kontiki.chaos.kubernetes.checker.LeaseHolderChecker;
 import kontiki.chaos.kubernetes.checker.PodConnectivityChecker;
 import kontiki.chaos.kubernetes.checker.PodUniquenessChecker;
+import kontiki.chaos.kubernetes.checker.RecoveryChecker;
 
 /** Selects the checkers for a run against a full cluster. */
 public final class ClusterCheckers {
@@ -26,13 +27,17 @@ public final class ClusterCheckers {
             event instanceof HistoryEvent.Invoked(_, _, ClientOperation.Api(ApiStep.Settle _)));
   }
 
-  /** Returns one checker per guarantee, except for Service availability if nodes were killed. */
+  /**
+   * Returns one checker per guarantee, except for Service availability if nodes were killed or
+   * resources used up.
+   */
   public static List<HistoryChecker> checkers(RunHistory history) {
     boolean nodesDied =
         history.events().stream()
             .anyMatch(event ->
                 event instanceof HistoryEvent.Faulted(_, String fault)
                     && fault.startsWith(FaultKind.KILL_NODE.flag()));
+    boolean usedUpResources = RecoveryChecker.appliesTo(history);
     return Stream.of(
             new ApiObjectChecker(),
             new ApiWatchChecker(),
@@ -40,8 +45,11 @@ public final class ClusterCheckers {
             new PodUniquenessChecker(),
             new ConvergenceChecker(),
             PodConnectivityChecker.SERVICE,
-            PodConnectivityChecker.DNS)
-        .filter(checker -> !nodesDied || checker != PodConnectivityChecker.SERVICE)
+            PodConnectivityChecker.DNS,
+            new RecoveryChecker())
+        .filter(
+            checker -> !(nodesDied || usedUpResources) || checker != PodConnectivityChecker.SERVICE)
+        .filter(checker -> usedUpResources || !(checker instanceof RecoveryChecker))
         .toList();
   }
 }

@@ -26,6 +26,7 @@ import kontiki.chaos.kubernetes.ChaosKubernetesCluster.Component;
 record ComponentFaultDriver(
     ChaosKubernetesCluster cluster,
     KubernetesOutageFaultInjector outages,
+    ResourceFaultInjector resources,
     FaultSchedule schedule,
     Consumer<String> recorder,
     CountDownLatch stopped) {
@@ -40,9 +41,15 @@ record ComponentFaultDriver(
           FaultKind.UPSTREAM_GONE,
           FaultKind.FULL_DISK);
 
-  /** The default faults, plus an opt-in one that kills otherwise undisturbed pods. */
+  /** The default faults, plus opt-in ones that may stop otherwise undisturbed pods. */
   static final List<FaultKind> SUPPORTED_KINDS =
-      Stream.concat(DEFAULT_KINDS.stream(), Stream.of(FaultKind.KILL_NODE)).toList();
+      Stream.of(
+              DEFAULT_KINDS,
+              List.of(FaultKind.KILL_NODE),
+              ResourceFaultInjector.SINGLE_KINDS,
+              List.of(FaultKind.EXHAUST_PAIR))
+          .flatMap(List::stream)
+          .toList();
 
   /**
    * @throws IOException if a component could not be signalled
@@ -66,6 +73,18 @@ record ComponentFaultDriver(
         case UPSTREAM_GONE ->
             injectAndRecord(step.kind(), () -> outages.injectUpstreamDnsOutage(duration));
         case FULL_DISK -> injectAndRecord(step.kind(), () -> outages.fillDisk(step.pick()));
+        case EXHAUST_DISK,
+            EXHAUST_INODES,
+            EXHAUST_HEAP,
+            EXHAUST_FILES,
+            EXHAUST_PIDS,
+            EXHAUST_CONNECTIONS,
+            EXHAUST_PAIR -> {
+          resources.inject(step, recorder);
+          if (!resources.hasRecovered()) {
+            stopped.countDown();
+          }
+        }
         default ->
             throw new IllegalArgumentException(
                 "cluster components do not support the fault " + step.kind());

@@ -60,9 +60,7 @@ public final class KubernetesChaosRun {
   public KubernetesChaosRun(
       Plan plan, Path directory, String launcher, int members, PrintWriter out) {
     this.plan = plan;
-    this.cluster =
-        new ChaosKubernetesCluster(
-            directory, launcher, members, NODES, plan.faults().contains(FaultKind.FULL_DISK));
+    this.cluster = new ChaosKubernetesCluster(directory, launcher, members, NODES, plan.faults());
     this.out = out;
   }
 
@@ -134,8 +132,9 @@ public final class KubernetesChaosRun {
       String service = workloads.start(cluster.nodes());
       var statefulSet = new StatefulSetWorkload(session, workloads);
       statefulSet.start();
-      // If nodes are killed, no pod stays undisturbed.
-      boolean nodesStayUp = !plan.faults().contains(FaultKind.KILL_NODE);
+      // If nodes are killed or run out of a resource, no pod stays undisturbed.
+      boolean usesUpResources = !ResourceFaultInjector.resources(plan.faults()).isEmpty();
+      boolean nodesStayUp = !plan.faults().contains(FaultKind.KILL_NODE) && !usesUpResources;
       Optional<UndisturbedPods> undisturbed =
           nodesStayUp ? Optional.of(new UndisturbedPods(session)) : Optional.empty();
       log("workloads running after %.1f s", secondsSince(start));
@@ -159,14 +158,24 @@ public final class KubernetesChaosRun {
         work.start("ask-" + node, new ServiceProber(session, processes, pod, key, service)::probe);
       }
       var dnsProber = new DnsProber(session, processes, cluster, service);
+      var resources = new ResourceFaultInjector(cluster, session, plan.faults());
       injectFaults(
           history,
+          resources,
           new KubernetesOutageFaultInjector(
               cluster, dnsProber, upstreamDns, new DiskFillPod(session, workloads), plan.time()));
       work.stop();
+      if (!resources.hasRecovered()) {
+        log("the cluster did not recover");
+        watchers.stop();
+        return;
+      }
       long healed = System.nanoTime();
       cluster.awaitHealthy(HEALTHY_TIMEOUT);
       log("all components healthy after %.1f s", secondsSince(healed));
+      if (usesUpResources) {
+        workloads.replaceEvictedPods(cluster.nodes());
+      }
       workloads.settle();
       statefulSet.settle();
       if (undisturbed.isPresent()) {
@@ -227,7 +236,8 @@ public final class KubernetesChaosRun {
         "the cluster has recovered but did not acknowledge " + step + ": " + outcome);
   }
 
-  private void injectFaults(HistoryFile history, KubernetesOutageFaultInjector outages)
+  private void injectFaults(
+      HistoryFile history, ResourceFaultInjector resources, KubernetesOutageFaultInjector outages)
       throws IOException, InterruptedException {
     new FaultPhase(history, () -> recorder.progress().toString(), out)
         .run(
@@ -238,6 +248,7 @@ public final class KubernetesChaosRun {
                     : new ComponentFaultDriver(
                             cluster,
                             outages,
+                            resources,
                             new FaultSchedule(random(1), plan.faults(), plan.quietPeriod()),
                             note,
                             stopped)

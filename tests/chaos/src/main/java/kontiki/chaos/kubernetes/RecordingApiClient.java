@@ -80,7 +80,7 @@ record RecordingApiClient(
                   new OperationOutcome.Deleted(
                       delete.version(), new KeyObservation.Present("", delete.version())));
       case ApiStep.List _ -> send("GET", path, null, RecordingApiClient::listOutcome);
-      case ApiStep.Settle _, ApiStep.Ask _ ->
+      case ApiStep.Settle _, ApiStep.Ask _, ApiStep.Recover _ ->
           throw new IllegalArgumentException("not a single API request: " + step);
     };
   }

@@ -61,7 +61,7 @@ final class SimulatedApiServerClient {
                 new KeyObservation.Present("", delete.version()))
             : written(response);
       }
-      case ApiStep.Settle _, ApiStep.Ask _ ->
+      case ApiStep.Settle _, ApiStep.Ask _, ApiStep.Recover _ ->
           throw new IllegalArgumentException("not supported by a store: " + step.key());
     };
   }

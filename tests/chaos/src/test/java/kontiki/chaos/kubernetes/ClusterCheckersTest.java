@@ -15,6 +15,14 @@ class ClusterCheckersTest {
   }
 
   @Test
+  void checksRecoveryOnlyAfterResourcesWereUsedUp() {
+    assertThat(checkerNamesAfter("exhaust-pids apiserver"))
+        .contains("recovery")
+        .doesNotContain("service");
+    assertThat(checkerNamesAfter("full-disk")).doesNotContain("recovery");
+  }
+
+  @Test
   void skipsServiceCheckerWhenNodesAreKilled() {
     assertThat(checkerNamesAfter("kill kn1/kubelet"))
         .contains("service", "convergence", "pod-names");

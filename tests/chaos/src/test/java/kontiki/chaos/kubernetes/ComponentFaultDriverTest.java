@@ -38,6 +38,8 @@ class ComponentFaultDriverTest {
     assertThatThrownBy(() -> KubernetesChaosRun.faults(List.of("kill", "power-cut")))
         .hasMessage(
             "power-cut requires --target store: a cluster supports only"
-                + " kill,kill-all,terminate,pause,api-away,upstream-gone,full-disk,kill-node");
+                + " kill,kill-all,terminate,pause,api-away,upstream-gone,full-disk,kill-node,"
+                + "exhaust-heap,exhaust-disk,exhaust-inodes,exhaust-files,exhaust-pids,"
+                + "exhaust-connections,exhaust-pair");
   }
 }

@@ -36,7 +36,7 @@ class ApiStepGeneratorTest {
         yield new OperationOutcome.Deleted(++revision, new KeyObservation.Present("v", version));
       }
       case ApiStep.List _ -> new OperationOutcome.Read(revision, KeyObservation.ABSENT);
-      case ApiStep.Settle _, ApiStep.Ask _ -> REFUSED;
+      case ApiStep.Settle _, ApiStep.Ask _, ApiStep.Recover _ -> REFUSED;
     };
   }
 

@@ -68,7 +68,9 @@ public final class ApiObjectChecker implements HistoryChecker {
     var calls = new ArrayList<ApiCall>();
     for (var call : history.calls()) {
       if (call.operation() instanceof ClientOperation.Api api
-          && !(api.step() instanceof ApiStep.Settle || api.step() instanceof ApiStep.Ask)) {
+          && !(api.step() instanceof ApiStep.Settle
+              || api.step() instanceof ApiStep.Ask
+              || api.step() instanceof ApiStep.Recover)) {
         calls.add(new ApiCall(call, api.step()));
       }
     }
@@ -126,7 +128,7 @@ public final class ApiObjectChecker implements HistoryChecker {
       case ApiStep.Get get -> checkRead(get, (OperationOutcome.Read) response, versions, reached);
       case ApiStep.List list ->
           checkList(list, (OperationOutcome.Read) response, versions, reached);
-      case ApiStep.Settle _, ApiStep.Ask _ -> Optional.empty();
+      case ApiStep.Settle _, ApiStep.Ask _, ApiStep.Recover _ -> Optional.empty();
     };
   }
 
@@ -238,7 +240,12 @@ public final class ApiObjectChecker implements HistoryChecker {
             case ApiStep.Create create -> new Written(create.key(), create.value());
             case ApiStep.Update update -> new Written(update.key(), update.value());
             case ApiStep.Delete delete -> new Deleted(delete.key(), delete.version());
-            case ApiStep.Get _, ApiStep.List _, ApiStep.Settle _, ApiStep.Ask _ -> "";
+            case ApiStep.Get _,
+                ApiStep.List _,
+                ApiStep.Settle _,
+                ApiStep.Ask _,
+                ApiStep.Recover _ ->
+                "";
           };
       if (each.step instanceof ApiStep.Create create && !create.key().contains(EVENTS)) {
         ours.add(create.key());

@@ -77,7 +77,12 @@ public final class LeaseHolderChecker implements HistoryChecker {
         switch (step) {
           case ApiStep.Create create -> holder(create.value());
           case ApiStep.Update update -> holder(update.value());
-          case ApiStep.Get _, ApiStep.Delete _, ApiStep.List _, ApiStep.Settle _, ApiStep.Ask _ ->
+          case ApiStep.Get _,
+              ApiStep.Delete _,
+              ApiStep.List _,
+              ApiStep.Settle _,
+              ApiStep.Ask _,
+              ApiStep.Recover _ ->
               "";
         };
     if (holder.isEmpty()) {
