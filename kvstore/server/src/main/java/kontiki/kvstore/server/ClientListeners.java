@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
 final class ClientListeners {
   private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
+  /** Shorter than the 4 seconds after which {@code kontiki down} kills a member. */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
+
   private final List<TlsServer> servers = new ArrayList<>();
 
   private ClientListeners() {}
@@ -36,13 +40,17 @@ final class ClientListeners {
   static ClientListeners start(
       EtcdConfig config,
       @Nullable TlsIdentity identity,
-      TransportLimits limits,
       ClientHttpHandler httpHandler,
       List<ServerServiceDefinition> services,
       Predicate<String> neverBlocks,
       ClientMemory memory)
       throws IOException {
     ClientListeners listeners = new ClientListeners();
+    TransportLimits limits =
+        TransportLimits.DEFAULT
+            .withGrpcMessageBytes(config.limits().messageBytes())
+            .withStreamsPerConnection(config.limits().maxStreams())
+            .withDrain(DRAIN_TIMEOUT);
     EtcdConfig.Certificates certificates = config.client();
     TlsServer.ClientAuth clientAuth =
         certificates == null || certificates.trust() == null

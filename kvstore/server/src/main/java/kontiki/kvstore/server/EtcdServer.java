@@ -68,7 +68,6 @@ import kontiki.kvstore.server.scheduling.TaskScheduler;
 import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator;
 import kontiki.kvstore.server.watch.WatchHub;
 import kontiki.pki.transport.TlsIdentity;
-import kontiki.pki.transport.TransportLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,9 +77,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class EtcdServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
-
-  /** Shorter than the 4 seconds after which {@code kontiki down} kills a member. */
-  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int NO_LEADER_ELECTION_TIMEOUTS = 3;
 
@@ -259,11 +255,11 @@ public final class EtcdServer implements AutoCloseable {
       new StartupCatchUp(() -> node.role().hasLeader(), node.reads()::barrier)
           .await(limits.noLeaderTimeout(), StartupCatchUp.TIMEOUT);
     }
+    checkForCorruption();
     this.server =
         ClientListeners.start(
             config,
             clientIdentity,
-            transportLimits(config),
             new ClientHttpHandler(
                 node, membership::isLearner, metrics(rpcs), gateway, config.http().access()),
             services,
@@ -352,6 +348,22 @@ public final class EtcdServer implements AutoCloseable {
     var _ = membership.transferLeadership();
     hub.close();
     server.closeWhenIdle(calls::isBusy);
+    closeBehindListeners();
+  }
+
+  /** Runs after the catch-up, because members compare only at the same compact revision. */
+  private void checkForCorruption() {
+    try {
+      corruption.start();
+    } catch (RuntimeException e) {
+      hub.close();
+      closeBehindListeners();
+      EtcdMemberStartException damage = CorruptionErrors.find(e);
+      throw damage == null ? e : damage;
+    }
+  }
+
+  private void closeBehindListeners() {
     gateway.close();
     housekeeping.close();
     lessor.close();
@@ -396,7 +408,6 @@ public final class EtcdServer implements AutoCloseable {
       node.start();
       LOG.info("opened the raft log {}", lastLogEntry());
       membership.tick();
-      corruption.start();
     } catch (IOException | RuntimeException e) {
       corruption.close();
       node.close();
@@ -436,12 +447,5 @@ public final class EtcdServer implements AutoCloseable {
   private CompletableFuture<?> expireLease(long lease, long term) {
     meters.leaseExpired();
     return quota.proposeAsLeader(new Command.LeaseExpire(lease), term);
-  }
-
-  private static TransportLimits transportLimits(EtcdConfig config) {
-    return TransportLimits.DEFAULT
-        .withGrpcMessageBytes(config.limits().messageBytes())
-        .withStreamsPerConnection(config.limits().maxStreams())
-        .withDrain(DRAIN_TIMEOUT);
   }
 }
