@@ -12,6 +12,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import kontiki.base.net.HttpHead;
+import kontiki.pki.transport.DeadPeerDetection;
 import kontiki.pki.transport.Dialer;
 import kontiki.pki.transport.TlsIdentity;
 
@@ -38,10 +39,9 @@ public final class HttpConnectDialer implements Dialer {
   public static Dialer tls(URI proxy, TlsIdentity identity, String serverName) {
     return new HttpConnectDialer(() -> {
       SSLSocketFactory sockets = identity.sslContext().getSocketFactory();
-      SSLSocket socket =
-          (SSLSocket)
-              sockets.createSocket(
-                  new Socket(proxy.getHost(), proxy.getPort()), serverName, proxy.getPort(), true);
+      Socket plain = new Socket(proxy.getHost(), proxy.getPort());
+      DeadPeerDetection.enable(plain);
+      SSLSocket socket = (SSLSocket) sockets.createSocket(plain, serverName, proxy.getPort(), true);
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       socket.setSSLParameters(parameters);
