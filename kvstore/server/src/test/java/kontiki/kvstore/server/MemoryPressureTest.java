@@ -35,11 +35,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends generated requests of all sizes, by gRPC and as JSON, to a member with a heap of 64 MiB.
  * The member must stay up, and each response must be right, or a refusal that has changed nothing.
- * {@code -Dminutes=30} runs it for longer.
+ * {@code -Dmemory.seconds=1800} runs it for longer.
  */
 class MemoryPressureTest {
   private static final long SEED = Long.getLong("seed", 1);
-  private static final Duration MIN_DURATION = Duration.ofMinutes(Long.getLong("minutes", 0));
+  private static final Duration MIN_DURATION =
+      Duration.ofSeconds(Long.getLong("memory.seconds", 0));
   private static final String TOO_MANY = EtcdError.REQUEST_TOO_MANY_REQUESTS.message();
   private static final int CLIENTS = 16;
   private static final int MIN_STEPS = 25;

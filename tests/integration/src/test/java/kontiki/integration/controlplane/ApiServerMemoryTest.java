@@ -23,12 +23,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -45,6 +47,7 @@ class ApiServerMemoryTest {
   private final Map<Integer, Integer> countByCode = new ConcurrentSkipListMap<>();
 
   @Test
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
   void respondsToRequestsOfAnySize(@TempDir Path directory) throws Exception {
     System.out.println("seed=" + seed);
     try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
