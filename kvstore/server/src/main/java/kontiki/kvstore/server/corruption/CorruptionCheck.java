@@ -135,6 +135,7 @@ public final class CorruptionCheck implements AutoCloseable {
     List<Long> corrupt = comparison.corruptMembers();
     if (corrupt.contains(node.role().self())
         || corrupt.contains(MemberHashComparison.UNKNOWN_MEMBER)) {
+      LOG.error("initial corruption check failed members={}", comparison.checksums().size());
       throw CorruptionErrors.of(
           "this member's data differs from the other members': " + describe(comparison));
     }
