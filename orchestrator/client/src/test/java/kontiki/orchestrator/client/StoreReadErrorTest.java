@@ -91,7 +91,8 @@ class StoreReadErrorTest {
     loop.queue().add("configmaps");
     loop.queue().add("services");
 
-    assertThat(loop.step() && loop.step()).isTrue();
+    assertThat(loop.step()).isTrue();
+    assertThat(loop.step()).isTrue();
     assertThat(reconciled).containsExactly("services=0");
 
     unreadable.clear();

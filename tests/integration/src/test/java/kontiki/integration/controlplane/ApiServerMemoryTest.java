@@ -71,13 +71,46 @@ class ApiServerMemoryTest {
                   })
               .toList();
 
-      for (Future<Boolean> client : threads.invokeAll(clients)) {
+      List<Future<Boolean>> results = threads.invokeAll(clients);
+
+      assertThat(plane.logLinesWith("OutOfMemoryError")).isEmpty();
+      for (Future<Boolean> client : results) {
         assertThat(client.get()).isTrue();
       }
 
       System.out.println("responses=" + countByCode);
       assertThat(countByCode).containsKey(201);
       assertThat(plane.client.get("/readyz")).asString(UTF_8).isEqualTo("ok");
+    }
+  }
+
+  /** The objects have 29 MB of JSON, and decoded all at once they would need more than the heap. */
+  @Test
+  void printsATableOfCustomResourcesThatDoNotFitInTheHeapTogether(@TempDir Path directory)
+      throws Exception {
+    try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
+        HttpsClient https = HttpsClient.create(TestClient.admin(plane.pki))) {
+      plane.startApiServer();
+      createNamespacesAndCrd(plane);
+      var client = new Client(https, plane.client.server());
+      String root = "/apis/example.com/v1";
+      for (int i = 0; i < 30 * CLIENTS; i++) {
+        String notes = "%s/namespaces/n%d/notes".formatted(root, i % CLIENTS);
+        String note =
+            """
+            {"apiVersion": "example.com/v1", "kind": "Note", "metadata": {"name": "o%d"}, "spec": [%s{}]}
+            """
+                .formatted(i, "\"a\",".repeat(20_000));
+        var create =
+            new SizedRequestGenerator.Request(
+                "POST", notes, notes + "/o" + i, "application/json", note.getBytes(UTF_8));
+        assertThat(client.check(create)).isIn(201, 403);
+      }
+      String table = "application/json;as=Table;v=v1;g=meta.k8s.io";
+      var list =
+          new SizedRequestGenerator.Request(
+              "GET", root + "/notes", "/api/v1/namespaces/n0", table, new byte[0]);
+      assertThat(client.check(list)).isEqualTo(200);
     }
   }
 

@@ -142,7 +142,7 @@ public final class ComponentProcess implements AutoCloseable {
         .toList();
   }
 
-  private List<String> lines() {
+  List<String> lines() {
     try {
       return Files.readAllLines(log);
     } catch (IOException e) {

@@ -110,6 +110,14 @@ public final class LoopbackControlPlane implements AutoCloseable {
     create(ServiceAccount.class, "{metadata: {name: default}}");
   }
 
+  /** Returns the lines with this text from the logs of all components. */
+  List<String> logLinesWith(String text) {
+    return processes.stream()
+        .flatMap(process -> process.lines().stream())
+        .filter(line -> line.contains(text))
+        .toList();
+  }
+
   String storeUrl() throws IOException, InterruptedException {
     return "https://127.0.0.1:" + processes.getFirst().port("listening address=");
   }

@@ -37,7 +37,7 @@ final class SizedRequestGenerator {
     final String mediaType;
     final byte[] body;
 
-    private Request(String method, String path, String object, String mediaType, byte[] body) {
+    Request(String method, String path, String object, String mediaType, byte[] body) {
       this.method = method;
       this.path = path;
       this.object = object;

@@ -8,7 +8,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Gatherers;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
@@ -26,6 +25,9 @@ import kontiki.orchestrator.apiserver.registry.ObjectReader.ObjectList;
 record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
   /** The number of custom resources per call to a conversion webhook. */
   private static final int CONVERSION_BATCH_SIZE = 500;
+
+  /** A call also ends once its decoded objects need this much memory. */
+  private static final long CONVERSION_BATCH_BYTES = 4 << 20;
 
   /** Marks the position of the items in an encoded list envelope. */
   private static final String ITEMS_PLACEHOLDER = "the-items-of-this-list";
@@ -93,13 +95,32 @@ record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
 
   /** Returns the items converted to the requested version. */
   private Iterator<JsonObject> converted() {
-    int batch = type.builtin() ? 1 : CONVERSION_BATCH_SIZE;
-    return list.items().stream()
-        .gather(Gatherers.windowFixed(batch))
+    return batches().stream()
         .flatMap(items ->
             ObjectConverter.convertAll(items.stream().map(CachedObject::tree).toList(), type)
                 .stream())
         .iterator();
+  }
+
+  /**
+   * Splits the items into those that are decoded together. Only items that a conversion webhook
+   * needs share a batch, because decoded objects can be many times larger than their JSON.
+   */
+  private List<List<CachedObject>> batches() {
+    List<CachedObject> items = list.items();
+    int maxItems = type.builtin() || isStoredVersion() ? 1 : CONVERSION_BATCH_SIZE;
+    List<List<CachedObject>> batches = new ArrayList<>();
+    int start = 0;
+    long bytes = 0;
+    for (int end = 1; end <= items.size(); end++) {
+      bytes += items.get(end - 1).estimatedSize().memoryBytes();
+      if (end == items.size() || end - start == maxItems || bytes >= CONVERSION_BATCH_BYTES) {
+        batches.add(items.subList(start, end));
+        start = end;
+        bytes = 0;
+      }
+    }
+    return batches;
   }
 
   /** Concatenates the cached bytes of the items. */
