@@ -3,9 +3,9 @@ package kontiki.kvstore.server.memory;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import kontiki.base.text.Units;
 import kontiki.kvstore.api.EtcdError;
@@ -25,13 +25,15 @@ public final class ClientMemory {
   /** How long a call waits for other calls to free memory before it is refused. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
+  private record Waiter(long bytes, CompletableFuture<Boolean> charged) {}
+
   private final long maxResponseBytes;
   private final long limitBytes;
   private final TaskScheduler scheduler;
   private final LogRateLimiter warnings = new LogRateLimiter(1);
 
   @GuardedBy("this")
-  private final Map<CompletableFuture<Boolean>, Long> waiting = new LinkedHashMap<>();
+  private final Set<Waiter> waiting = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private long usedBytes;
@@ -87,20 +89,20 @@ public final class ClientMemory {
 
   /** Charges the bytes as soon as they fit. Completes with false after {@link #MAX_WAIT}. */
   CompletableFuture<Boolean> charge(long bytes) {
-    CompletableFuture<Boolean> charged = new CompletableFuture<>();
+    Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
     synchronized (this) {
       if (tryCharge(bytes)) {
         return CompletableFuture.completedFuture(true);
       }
-      waiting.put(charged, bytes);
+      waiting.add(waiter);
     }
     return scheduler
-        .completeOnTimeout(charged, false, MAX_WAIT.toNanos())
-        .whenComplete((_, _) -> stopWaiting(charged));
+        .completeOnTimeout(waiter.charged(), false, MAX_WAIT.toNanos())
+        .whenComplete((_, _) -> stopWaiting(waiter));
   }
 
-  private synchronized void stopWaiting(CompletableFuture<Boolean> charged) {
-    waiting.remove(charged);
+  private synchronized void stopWaiting(Waiter waiter) {
+    waiting.remove(waiter);
   }
 
   void release(long bytes) {
@@ -115,19 +117,19 @@ public final class ClientMemory {
 
   /** A small charge may overtake a large one that does not fit yet. */
   private void admitWaiting() {
-    List<Map.Entry<CompletableFuture<Boolean>, Long>> admitted = new ArrayList<>();
+    List<Waiter> admitted = new ArrayList<>();
     synchronized (this) {
-      for (var calls = waiting.entrySet().iterator(); calls.hasNext(); ) {
+      for (var calls = waiting.iterator(); calls.hasNext(); ) {
         var call = calls.next();
-        if (tryCharge(call.getValue())) {
-          admitted.add(Map.entry(call.getKey(), call.getValue()));
+        if (tryCharge(call.bytes())) {
+          admitted.add(call);
           calls.remove();
         }
       }
     }
     for (var call : admitted) {
-      if (!call.getKey().complete(true)) {
-        release(call.getValue());
+      if (!call.charged().complete(true)) {
+        release(call.bytes());
       }
     }
   }
