@@ -41,6 +41,10 @@ class PortabilityTest {
           "EventLoops channel/epoll",
           "LingeringClose channel/epoll",
           "PeerSignatureAlgorithms foreign/Linker",
+          // Other systems notice a dead peer with TCP keepalive alone.
+          "ChannelMonitor channel/epoll",
+          "LinuxSocket /proc",
+          "LinuxSocket foreign/Linker",
           // Only for systemd, glibc's locales and sudo on Linux.
           "SystemdNotifier channel/epoll",
           "CallerLocale foreign/Linker",

@@ -114,7 +114,8 @@ class ApiServerMemoryTest {
     }
   }
 
-  private static void createNamespacesAndCrd(LoopbackControlPlane plane) {
+  private static void createNamespacesAndCrd(LoopbackControlPlane plane)
+      throws InterruptedException {
     for (int i = 0; i < CLIENTS; i++) {
       plane
           .client
@@ -136,6 +137,8 @@ class ApiServerMemoryTest {
         .client
         .resource(CustomResourceDefinition.class)
         .create(LoopbackControlPlane.parse(CustomResourceDefinition.class, crd));
+    FederationCluster.await(
+        "the CRD", () -> plane.client.get("/apis/example.com/v1/notes").length > 0);
   }
 
   private record Client(HttpsClient https, String server) {
