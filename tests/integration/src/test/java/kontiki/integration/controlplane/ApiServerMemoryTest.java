@@ -170,7 +170,9 @@ class ApiServerMemoryTest {
     private String resourceVersion(String path) throws IOException, InterruptedException {
       HttpResponse<byte[]> response =
           https.send(newRequest(path).build(), HttpResponse.BodyHandlers.ofByteArray());
-      assertThat(response.statusCode()).as(path).isIn(200, 404);
+      assertThat(response.statusCode())
+          .as(() -> path + " got " + new String(response.body(), UTF_8))
+          .isIn(200, 404);
       return response.statusCode() == 404
           ? ""
           : Json.parseObject(response.body(), JsonLimits.TRUSTED)
