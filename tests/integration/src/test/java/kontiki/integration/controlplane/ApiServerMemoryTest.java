@@ -27,7 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestClient;
+import kontiki.orchestrator.apiserver.storage.EtcdStorage;
+import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -93,25 +96,52 @@ class ApiServerMemoryTest {
       plane.startApiServer();
       createNamespacesAndCrd(plane);
       var client = new Client(https, plane.client.server());
-      String root = "/apis/example.com/v1";
+      String spec = "[" + "\"a\",".repeat(20_000) + "{}]";
       for (int i = 0; i < 30 * CLIENTS; i++) {
-        String notes = "%s/namespaces/n%d/notes".formatted(root, i % CLIENTS);
-        String note =
-            """
-            {"apiVersion": "example.com/v1", "kind": "Note", "metadata": {"name": "o%d"}, "spec": [%s{}]}
-            """
-                .formatted(i, "\"a\",".repeat(20_000));
-        var create =
-            new SizedRequestGenerator.Request(
-                "POST", notes, notes + "/o" + i, "application/json", note.getBytes(UTF_8));
-        assertThat(client.check(create)).isIn(201, 403);
+        assertThat(client.check(createNote(i, spec))).isIn(201, 403);
       }
-      String table = "application/json;as=Table;v=v1;g=meta.k8s.io";
-      var list =
-          new SizedRequestGenerator.Request(
-              "GET", root + "/notes", "/api/v1/namespaces/n0", table, new byte[0]);
-      assertThat(client.check(list)).isEqualTo(200);
+      assertThat(client.check(listNotes("application/json;as=Table;v=v1;g=meta.k8s.io")))
+          .isEqualTo(200);
     }
+  }
+
+  /** Each list would need three copies of the 90 MB if it loaded them from the datastore. */
+  @Test
+  void listsLargeObjectsWhileTheCacheIsBehindTheDatastore(@TempDir Path directory)
+      throws Exception {
+    try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
+        HttpsClient https = HttpsClient.create(TestClient.admin(plane.pki))) {
+      plane.startApiServer();
+      createNamespacesAndCrd(plane);
+      var client = new Client(https, plane.client.server());
+      for (int i = 0; i < 90; i++) {
+        assertThat(client.check(createNote(i, '"' + "a".repeat(1_000_000) + '"'))).isEqualTo(201);
+      }
+      // The cache gets no event for this key, so it does not reach the datastore's revision.
+      try (EtcdStorage store =
+          EtcdProcess.connect(List.of(URI.create(plane.storeUrl())), plane.pki)) {
+        assertThat(store.create("/other", new byte[1], 0))
+            .isInstanceOf(Storage.WriteResult.Written.class);
+      }
+      assertThat(client.check(listNotes("application/json"))).isEqualTo(200);
+      assertThat(plane.logLinesWith("OutOfMemoryError")).isEmpty();
+    }
+  }
+
+  private static SizedRequestGenerator.Request createNote(int number, String spec) {
+    String notes = "/apis/example.com/v1/namespaces/n%d/notes".formatted(number % CLIENTS);
+    String note =
+        """
+        {"apiVersion": "example.com/v1", "kind": "Note", "metadata": {"name": "o%d"}, "spec": %s}
+        """
+            .formatted(number, spec);
+    return new SizedRequestGenerator.Request(
+        "POST", notes, notes + "/o" + number, "application/json", note.getBytes(UTF_8));
+  }
+
+  private static SizedRequestGenerator.Request listNotes(String mediaType) {
+    return new SizedRequestGenerator.Request(
+        "GET", "/apis/example.com/v1/notes", "/api/v1/namespaces/n0", mediaType, new byte[0]);
   }
 
   private static void createNamespacesAndCrd(LoopbackControlPlane plane)

@@ -2,7 +2,9 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
@@ -99,8 +101,8 @@ public final class ObjectReader {
       return resource.cache().snapshot(namespacePrefix);
     }
     // The revision advanced because of keys that are not watched, or the feed is lagging.
-    Storage.Page page = storage.list(resource.prefix() + namespacePrefix, "", 0, revision);
-    return parse(resource, page.entries(), page.revision());
+    // A scan holds few values at once, and most of them are replaced by their cached objects.
+    return parse(resource, each -> storage.scan(resource.prefix() + namespacePrefix, each));
   }
 
   /** Waits until the caches have reached a revision. */
@@ -190,7 +192,12 @@ public final class ObjectReader {
           single
               ? storage.list(prefix + name, "", prefix + name, 0, revision)
               : storage.list(prefix, "", 0, revision);
-      return parse(resource, page.entries(), revision);
+      return parse(
+          resource,
+          each -> {
+            page.entries().forEach(each);
+            return revision;
+          });
     } catch (RevisionCompactedException e) {
       throw ApiErrors.expired("The resourceVersion for the provided list is too old.");
     } catch (FutureRevisionException e) {
@@ -211,17 +218,21 @@ public final class ObjectReader {
     return key.substring(resource.prefix().length());
   }
 
+  /**
+   * @param source passes each entry to its argument, and returns their revision
+   */
   private static WatchCache.Snapshot parse(
-      StoredResource resource, List<Storage.Entry> entries, long revision) {
-    List<CachedObject> objects = new ArrayList<>(entries.size());
+      StoredResource resource, ToLongFunction<Consumer<Storage.Entry>> source) {
+    List<CachedObject> objects = new ArrayList<>();
     List<UnreadableValue> unreadable = new ArrayList<>();
-    for (Storage.Entry entry : entries) {
-      try {
-        objects.add(parse(resource, entry));
-      } catch (UndecodableValueException e) {
-        unreadable.add(e.value());
-      }
-    }
+    long revision =
+        source.applyAsLong(entry -> {
+          try {
+            objects.add(parse(resource, entry));
+          } catch (UndecodableValueException e) {
+            unreadable.add(e.value());
+          }
+        });
     return new WatchCache.Snapshot(objects, revision, unreadable);
   }
 
