@@ -128,6 +128,25 @@ class ApiServerMemoryTest {
     }
   }
 
+  /** Kubernetes' limit on copied bytes would stop this patch only after a million objects. */
+  @Test
+  void refusesAJsonPatchBeforeItsCopiesFillTheHeap(@TempDir Path directory) throws Exception {
+    try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
+        HttpsClient https = HttpsClient.create(TestClient.admin(plane.pki))) {
+      plane.startApiServer();
+      createNamespacesAndCrd(plane);
+      var client = new Client(https, plane.client.server());
+      var note = createNote(0, "[{}]");
+      assertThat(client.check(note)).isEqualTo(201);
+      String copy = "{\"op\": \"copy\", \"from\": \"/spec\", \"path\": \"/spec/-\"}";
+      byte[] doublings = ("[" + (copy + ",").repeat(22) + copy + "]").getBytes(UTF_8);
+      var patch =
+          new SizedRequestGenerator.Request(
+              "PATCH", note.object, note.object, "application/json-patch+json", doublings);
+      assertThat(client.check(patch)).isEqualTo(413);
+    }
+  }
+
   private static SizedRequestGenerator.Request createNote(int number, String spec) {
     String notes = "/apis/example.com/v1/namespaces/n%d/notes".formatted(number % CLIENTS);
     String note =

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
@@ -35,6 +36,16 @@ public final class JsonPatch {
    *     fails
    */
   public static JsonObject apply(JsonObject object, @Nullable Object patch) {
+    return apply(object, patch, _ -> {});
+  }
+
+  /**
+   * Like {@link #apply(JsonObject, Object)}.
+   *
+   * @param beforeCopy gets each value that a copy operation is about to duplicate, and may throw
+   */
+  public static JsonObject apply(
+      JsonObject object, @Nullable Object patch, Consumer<@Nullable Object> beforeCopy) {
     if (patch == null) {
       return object.deepCopy();
     }
@@ -52,7 +63,7 @@ public final class JsonPatch {
       if (!(operation instanceof JsonObject one)) {
         throw PatchException.malformed("each JSON patch operation must be an object");
       }
-      copied += applyOperation(root, one);
+      copied += applyOperation(root, one, beforeCopy);
       if (copied > MAX_COPIED_BYTES) {
         throw PatchException.inapplicable(
             "Unable to complete the copy, the accumulated size increase of copy is %d, exceeding the limit %d"
@@ -66,7 +77,8 @@ public final class JsonPatch {
   }
 
   /** Applies one operation and returns the number of bytes it copied. */
-  private static long applyOperation(JsonObject root, JsonObject operation) {
+  private static long applyOperation(
+      JsonObject root, JsonObject operation, Consumer<@Nullable Object> beforeCopy) {
     List<String> path = pointer(operation, "path");
     switch (operation.string("op", "")) {
       case "add" -> add(root, path, JsonObject.deepCopyOf(operation.get("value")));
@@ -89,6 +101,7 @@ public final class JsonPatch {
       }
       case "copy" -> {
         Object original = find(root, pointer(operation, "from"), "copy");
+        beforeCopy.accept(original);
         add(root, path, JsonObject.deepCopyOf(original));
         return Json.write(original).length;
       }

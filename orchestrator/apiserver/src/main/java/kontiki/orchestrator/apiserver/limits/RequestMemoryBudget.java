@@ -2,6 +2,8 @@ package kontiki.orchestrator.apiserver.limits;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -10,6 +12,7 @@ import kontiki.orchestrator.apiserver.cache.ObjectSize;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of the writes in flight: their bodies, and the copies of objects that they work
@@ -78,6 +81,16 @@ public final class RequestMemoryBudget {
       CURRENT.get().reserve(memoryBytes, COPIES * memoryBytes > MAX_SMALL_BYTES ? 0 : WAIT_MILLIS);
     }
     return tree;
+  }
+
+  /** Returns a function that reserves the memory for all values that it has been given so far. */
+  public static Consumer<@Nullable Object> copyReserver() {
+    AtomicLong memoryBytes = new AtomicLong();
+    return value -> {
+      if (CURRENT.isBound()) {
+        CURRENT.get().reserveDecoded(memoryBytes.addAndGet(ObjectSize.memoryOfTree(value)));
+      }
+    };
   }
 
   /** Reserves what an update needs for the stored object, or throws StatusException (429). */

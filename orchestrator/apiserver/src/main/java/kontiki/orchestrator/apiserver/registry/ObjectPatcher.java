@@ -99,7 +99,9 @@ public final class ObjectPatcher {
       case JSON_PATCH -> {
         Object patch = ObjectPruningAndDefaulting.parseJson(body, duplicates);
         // Its copy operations can make a large object out of a small patch.
-        yield old -> RequestMemoryBudget.reserveTree(JsonPatch.apply(old, patch));
+        yield old ->
+            RequestMemoryBudget.reserveTree(
+                JsonPatch.apply(old, patch, RequestMemoryBudget.copyReserver()));
       }
       case MERGE_PATCH -> {
         JsonObject patch = asObject(ObjectPruningAndDefaulting.parseJson(body, duplicates));
