@@ -22,6 +22,12 @@ final class JsonTreeParser {
                   .build())
           .build();
 
+  /**
+   * A factory keeps thousands of the keys that its parsers have read, however long they are. A
+   * larger document therefore gets its own factory.
+   */
+  private static final int MAX_SHARED_BYTES = 1 << 10;
+
   private final JsonParser parser;
   private final JsonLimits limits;
   private final @Nullable Consumer<String> duplicateField;
@@ -42,7 +48,8 @@ final class JsonTreeParser {
       throw new TreeSyntaxException(
           "the document has %d bytes: the limit is %d".formatted(document.length, limits.bytes()));
     }
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), document)) {
+    JsonFactory factory = document.length > MAX_SHARED_BYTES ? FACTORY.copy() : FACTORY;
+    try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), document)) {
       if (parser.nextToken() == null) {
         throw new TreeSyntaxException("unexpected end of JSON input");
       }
