@@ -63,7 +63,7 @@ public final class JsonPatch {
       if (!(operation instanceof JsonObject one)) {
         throw PatchException.malformed("each JSON patch operation must be an object");
       }
-      copied += applyOperation(root, one, beforeCopy);
+      copied += applyOperation(root, one, MAX_COPIED_BYTES - copied, beforeCopy);
       if (copied > MAX_COPIED_BYTES) {
         throw PatchException.inapplicable(
             "Unable to complete the copy, the accumulated size increase of copy is %d, exceeding the limit %d"
@@ -76,9 +76,14 @@ public final class JsonPatch {
     throw PatchException.inapplicable("the result of the patch is not an object");
   }
 
-  /** Applies one operation and returns the number of bytes it copied. */
+  /**
+   * Applies one operation and returns the size of its copy, which it skips if that is too large.
+   */
   private static long applyOperation(
-      JsonObject root, JsonObject operation, Consumer<@Nullable Object> beforeCopy) {
+      JsonObject root,
+      JsonObject operation,
+      long maxCopyBytes,
+      Consumer<@Nullable Object> beforeCopy) {
     List<String> path = pointer(operation, "path");
     switch (operation.string("op", "")) {
       case "add" -> add(root, path, JsonObject.deepCopyOf(operation.get("value")));
@@ -101,9 +106,12 @@ public final class JsonPatch {
       }
       case "copy" -> {
         Object original = find(root, pointer(operation, "from"), "copy");
-        beforeCopy.accept(original);
-        add(root, path, JsonObject.deepCopyOf(original));
-        return Json.write(original).length;
+        int bytes = Json.write(original).length;
+        if (bytes <= maxCopyBytes) {
+          beforeCopy.accept(original);
+          add(root, path, JsonObject.deepCopyOf(original));
+        }
+        return bytes;
       }
       case "test" -> {
         Object expected = operation.get("value");

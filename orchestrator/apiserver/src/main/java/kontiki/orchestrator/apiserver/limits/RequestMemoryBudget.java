@@ -88,7 +88,10 @@ public final class RequestMemoryBudget {
     AtomicLong memoryBytes = new AtomicLong();
     return value -> {
       if (CURRENT.isBound()) {
-        CURRENT.get().reserveDecoded(memoryBytes.addAndGet(ObjectSize.memoryOfTree(value)));
+        // The further copies of a write are reserved once its patch has succeeded.
+        CURRENT
+            .get()
+            .reserveDecoded(memoryBytes.addAndGet(ObjectSize.memoryOfTree(value)) / COPIES);
       }
     };
   }
