@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RequestId;
 import kontiki.kvstore.api.pb.KVGrpc;
@@ -40,6 +41,7 @@ class RequestLogTest {
 
   @BeforeEach
   void listen() {
+    lines.list = new CopyOnWriteArrayList<>();
     lines.start();
     LOG.addAppender(lines);
   }

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ class WorkLoopTest {
   void missingObjectIsWarnedAboutOnlyIfRetriesKeepFailing() throws InterruptedException {
     Logger logger = (Logger) LoggerFactory.getLogger(WorkLoop.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
     log.start();
     logger.addAppender(log);
     Level level = logger.getLevel();

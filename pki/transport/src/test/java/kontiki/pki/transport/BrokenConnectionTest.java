@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -94,6 +95,7 @@ class BrokenConnectionTest {
             })
             .start();
     TRANSPORT_LOGGER.setLevel(Level.DEBUG);
+    log.list = new CopyOnWriteArrayList<>();
     log.start();
     ROOT.addAppender(log);
   }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
@@ -53,6 +54,7 @@ class UnusableCertificateTest {
     var before = identity.certificateChain();
     var log = new ListAppender<ILoggingEvent>();
     var logger = (Logger) LoggerFactory.getLogger(TlsIdentity.class);
+    log.list = new CopyOnWriteArrayList<>();
     log.start();
     logger.addAppender(log);
     try (TlsServer server = server(identity)) {

@@ -77,6 +77,21 @@ class StyleTest {
         .isEmpty();
   }
 
+  /** Logback collects lines in an ArrayList, which fails if a thread logs while a test reads. */
+  @Test
+  void capturedLogsAreThreadSafe() throws IOException {
+    List<Path> wrong = new ArrayList<>();
+    for (ModuleGraph.Module module : ModuleGraph.ALL_MODULES) {
+      for (Path file : ModuleGraph.javaFiles(module.testSources())) {
+        String text = Files.readString(file);
+        if (text.contains("new ListAppender<") && !text.contains(".list = new CopyOnWrite")) {
+          wrong.add(file);
+        }
+      }
+    }
+    assertThat(wrong).as("tests whose ListAppender has no CopyOnWriteArrayList").isEmpty();
+  }
+
   /** Finds a timed wait on a latch that nothing counts down. */
   private static boolean sleepsOnLatch(String source) {
     return LATCH

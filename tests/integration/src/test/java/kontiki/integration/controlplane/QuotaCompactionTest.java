@@ -121,6 +121,7 @@ class QuotaCompactionTest {
   void liveDataCausesWarningsButNoCompaction() throws InterruptedException {
     var logger = (Logger) LoggerFactory.getLogger(QuotaCompactor.class);
     var log = new ListAppender<ILoggingEvent>();
+    log.list = new CopyOnWriteArrayList<>();
     log.start();
     logger.addAppender(log);
     QuotaCompactor compactor = startCompactor();

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -185,6 +186,7 @@ class PullSecretCredentialsTest {
         ".dockercfg",
         "{\"hunter2\":\"" + "x".repeat(PullSecretCredentials.MAX_CONFIG_BYTES) + "\"}");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
     log.start();
     Logger logger = (Logger) LoggerFactory.getLogger(PullSecretCredentials.class);
     logger.addAppender(log);
