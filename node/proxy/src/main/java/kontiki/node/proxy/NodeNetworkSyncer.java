@@ -37,6 +37,7 @@ import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.node.proxy.network.PodNetworkPlan;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
+import kontiki.node.proxy.network.PodSourceFilter;
 import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
 import kontiki.node.proxy.policy.PolicyEnforcementScope;
@@ -44,6 +45,7 @@ import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.ConntrackCleanupPlanner;
 import kontiki.node.proxy.rules.ListDiffByReference;
+import kontiki.node.proxy.rules.RulesRejectedException;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
@@ -55,6 +57,7 @@ import kontiki.orchestrator.client.Informer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Syncs one node's Service rules, DNS, network policies and routes with the cluster state, on the
@@ -79,6 +82,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
       ProxyMode mode,
       ServiceProxyModeBackend proxy,
       PodNetwork network,
+      PodSourceFilter sources,
       Optional<CniPluginDetector> plugins,
       Optional<ClusterDnsServer> dns,
       NetworkConditionReporter condition) {}
@@ -158,17 +162,20 @@ public final class NodeNetworkSyncer implements AutoCloseable {
   public void run() throws InterruptedException {
     awaitSync();
     updateSourceIpPreservation();
-    Optional<Thread> watcher =
-        backends.plugins().map(CniPluginDetector::directories).map(this::watchCniFiles);
+    List<Thread> watchers = new ArrayList<>();
+    watchers.add(watchCniFiles(List.of(backends.sources().results()), Stage.POLICIES));
+    // A pod that starts before the runtime knows of a chained plugin would skip it.
+    backends
+        .plugins()
+        .ifPresent(found -> watchers.add(watchCniFiles(found.directories(), Stage.NETWORK)));
     try {
       loop.run();
     } finally {
-      watcher.ifPresent(Thread::interrupt);
+      watchers.forEach(Thread::interrupt);
     }
   }
 
-  /** A pod that starts before the runtime knows of a chained plugin would skip it. */
-  private Thread watchCniFiles(List<Path> directories) {
+  private Thread watchCniFiles(List<Path> directories, Stage stage) {
     FileWatcher files = new FileWatcher(directories);
     return Thread.ofVirtual()
         .name("cni-files")
@@ -176,7 +183,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
           try (files) {
             while (true) {
               if (files.await(FileWatcher.RESYNC_INTERVAL)) {
-                loop.markDirty(Stage.NETWORK);
+                loop.markDirty(stage);
               }
             }
           } catch (InterruptedException stopped) {
@@ -297,7 +304,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
   private void applyPoliciesAndReport(boolean verify) throws IOException {
     Optional<Node> node = cluster.localNode();
     try {
-      applyPolicies();
+      applyPolicies(verify);
       if (verify) {
         policies.verify();
       }
@@ -323,12 +330,13 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     }
   }
 
-  private void applyPolicies() throws IOException {
+  private void applyPolicies(boolean verify) throws IOException {
     List<String> ranges = PodNetworkPlan.localPodCidrs(nodes.result(), localNode.node());
     plugin = findPlugin();
     EnforcedPolicyScope next = new EnforcedPolicyScope(ranges, plugin);
     PolicyEnforcementScope scope = PolicyEnforcementScope.of(plugin);
     report(Stage.POLICIES, policies.apply(ranges, scope, nodes.result()));
+    filterSources(verify);
     if (!next.equals(enforcedScope)) {
       plugin.ifPresent(one ->
           LOG.warn(
@@ -338,6 +346,29 @@ public final class NodeNetworkSyncer implements AutoCloseable {
               one.type()));
       enforcedScope = next;
       loop.markDirty(Stage.NETWORK);
+    }
+  }
+
+  /** Without NetworkPolicies, a kernel that cannot filter on bridges may still run pods. */
+  private void filterSources(boolean verify) throws IOException {
+    if (cluster
+        .localNode()
+        .map(node -> node.getMetadata().getAnnotations().get(PodSourceFilter.ANNOTATION))
+        .equals(Optional.of("off"))) {
+      backends.sources().remove();
+      return;
+    }
+    try {
+      backends.sources().apply(verify);
+    } catch (RulesRejectedException rejected) {
+      String message =
+          ("cannot stop pods from using each other's addresses (%s): use a kernel with"
+               + " CONFIG_NF_TABLES_BRIDGE, or accept that with 'kubectl annotate node %s %s=off'")
+              .formatted(rejected.getMessage(), localNode.node(), PodSourceFilter.ANNOTATION);
+      if (policies.mayExist()) {
+        throw new IOException(message, rejected);
+      }
+      LOG.atLevel(verify ? Level.WARN : Level.DEBUG).log(message);
     }
   }
 

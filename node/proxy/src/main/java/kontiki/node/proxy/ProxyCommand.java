@@ -24,6 +24,7 @@ import kontiki.node.proxy.network.LoadBalancerIpAnnouncer;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
+import kontiki.node.proxy.network.PodSourceFilter;
 import kontiki.node.proxy.peers.NodeConnectivityProber;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
@@ -252,6 +253,8 @@ public final class ProxyCommand implements Callable<Integer> {
                       cniBinDir == null ? cniConfDir : cniRoot.resolve(CniPluginDetector.CONF_DIR)),
                   cniDataDir,
                   tunnelFlags.keys(nodeName, nodeClient)),
+              new PodSourceFilter(
+                  NetworkNamespaceCommandRunner.CURRENT, PodSourceFilter.CNI_RESULTS),
               plugins(),
               dns,
               new NetworkConditionReporter(nodeClient, InstantSource.system()));

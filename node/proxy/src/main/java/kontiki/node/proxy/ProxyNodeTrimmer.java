@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.base.files.FileProblems;
+import kontiki.node.proxy.network.PodSourceFilter;
 import kontiki.node.proxy.network.WireGuardKeys;
+import kontiki.node.proxy.policy.PolicyEnforcementScope;
 
 /** Shrinks Nodes to the fields that the proxy reads, since every node caches all of them. Pure. */
 final class ProxyNodeTrimmer {
@@ -21,6 +23,8 @@ final class ProxyNodeTrimmer {
   private static final Set<String> ANNOTATIONS =
       Set.of(
           WireGuardKeys.ANNOTATION,
+          PodSourceFilter.ANNOTATION,
+          PolicyEnforcementScope.ANNOTATION,
           ProxyExternalIpValidator.ALLOWED_NAMESPACES_ANNOTATION,
           FileProblems.PREFIX + NetworkConditionReporter.COMPONENT);
   private static final Set<String> CONDITIONS =

@@ -202,6 +202,7 @@ public final class PodNetwork {
       new NftablesTable(node.command("nft"), NftFamily.of(family), WireGuardBackend.TABLE).remove();
     }
     new PodNetworkTamperFilter(node).remove();
+    new PodSourceFilter(node, PodSourceFilter.CNI_RESULTS).remove();
     removeLinks(node, Optional.empty());
     if (links(node).contains(BRIDGE)) {
       node.run("ip", "link", "del", BRIDGE);

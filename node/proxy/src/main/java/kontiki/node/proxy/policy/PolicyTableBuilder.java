@@ -63,6 +63,10 @@ public final class PolicyTableBuilder {
           FROM_BRIDGE + "ip6 saddr fe80::/10 drop;",
           FROM_BRIDGE + "ip6 daddr { fe80::/10, ff00::/8 } drop;");
 
+  /** Broadcast and multicast packets would reach isolated pods, whose address they do not name. */
+  private static final String IPV4_GROUPS =
+      FROM_BRIDGE + "ip daddr { 224.0.0.0/4, 255.255.255.255 } drop;";
+
   /** Runs after IPVS (98), which diverts packets for other hosts and rewrites local ones. */
   private static final String INPUT = "input priority 110";
 
@@ -264,7 +268,8 @@ public final class PolicyTableBuilder {
   }
 
   private void addBaseChains() {
-    List<String> common = new ArrayList<>(family == NftFamily.IP6 ? LINK_LOCAL : List.of());
+    List<String> common =
+        new ArrayList<>(family == NftFamily.IP6 ? LINK_LOCAL : List.of(IPV4_GROUPS));
     common.add("ct state related accept;");
     for (PolicyDirection direction : PolicyDirection.values()) {
       List<String> rules = new ArrayList<>(node.hook().initialRules);

@@ -22,7 +22,7 @@ public final class NftablesTable {
   private static final int MAX_LISTED_ELEMENTS = 50_000;
 
   private final NetworkNamespaceCommandRunner nft;
-  private final NftFamily family;
+  private final String family;
   private final String name;
   private @Nullable NftRuleSet applied;
 
@@ -36,6 +36,11 @@ public final class NftablesTable {
    * @param name the table's name; nothing else may write to the table
    */
   public NftablesTable(List<String> nft, NftFamily family, String name) {
+    this(nft, family.keyword(), name);
+  }
+
+  /** Manages a table of any nftables family, such as {@code bridge}. */
+  public NftablesTable(List<String> nft, String family, String name) {
     this.nft = new NetworkNamespaceCommandRunner(nft);
     this.family = family;
     this.name = name;
@@ -96,8 +101,7 @@ public final class NftablesTable {
   /** Removes the table. */
   public void remove() throws IOException {
     CommandRunner.Result result =
-        transaction(
-            "add table %1$s %2$s\ndelete table %1$s %2$s\n".formatted(family.keyword(), name));
+        transaction("add table %1$s %2$s\ndelete table %1$s %2$s\n".formatted(family, name));
     if (!result.isSuccess()) {
       throw new IOException("cannot remove the nftables table: " + result.firstError());
     }
@@ -144,7 +148,7 @@ public final class NftablesTable {
 
   /** Lists the table from the kernel. The output is empty if it does not exist. */
   private CommandRunner.Result list(boolean withElements) throws IOException {
-    return nft.tryRun(withElements ? "-sa" : "-sat", "list", "table", family.keyword(), name);
+    return nft.tryRun(withElements ? "-sa" : "-sat", "list", "table", family, name);
   }
 
   /** Removes the dynamic affinity sets from a listing. */

@@ -333,6 +333,22 @@ class NetworkPolicyPacketTest extends NetworkPolicyTestBase {
   }
 
   @Test
+  void broadcastDoesNotReachIsolatedPod() throws Exception {
+    try (DatagramSocket server = NetnsExecutor.in(member("x/a").network(), DatagramSocket::new);
+        DatagramSocket client = NetnsExecutor.in(member("y/a").network(), DatagramSocket::new)) {
+      InetSocketAddress all = new InetSocketAddress("255.255.255.255", server.getLocalPort());
+      DatagramPacket received = new DatagramPacket(new byte[1], 1);
+      client.send(new DatagramPacket(new byte[1], 1, all));
+      server.setSoTimeout(ALLOWED_MILLIS);
+      server.receive(received);
+      apply(policy("x", "{'podSelector': {}}"));
+      client.send(new DatagramPacket(new byte[1], 1, all));
+      server.setSoTimeout(REFUSED_MILLIS);
+      assertDropped(() -> server.receive(received));
+    }
+  }
+
+  @Test
   void podCannotSpoofSourceOutsidePodCidr() throws Exception {
     String forger = member("y/a").network();
     String address = " 10.244.2.9/32 dev eth0";

@@ -22,6 +22,7 @@ import kontiki.node.proxy.network.CniConfigFiles;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
+import kontiki.node.proxy.network.PodSourceFilter;
 import kontiki.node.proxy.network.WireGuardKeys;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ServicePlan;
@@ -76,6 +77,7 @@ final class NodeProxyFixture implements AutoCloseable {
                 mode,
                 rules,
                 network,
+                new PodSourceFilter(node, directory.resolve("results")),
                 Optional.of(
                     new CniPluginDetector(
                         directory.resolve("net.d"),

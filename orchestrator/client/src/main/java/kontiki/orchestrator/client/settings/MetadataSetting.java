@@ -57,6 +57,7 @@ record MetadataSetting(
                     "kontiki.io/allowed-namespaces", "Ingress IngressClass Gateway Service", true),
                 namespaces("kontiki.io/external-ip-namespaces", "Node", false),
                 namespaces("kontiki.io/share-address-with-namespaces", "Service", false),
+                oneOf("kontiki.io/pod-source-check", "Node", "on", "off"),
                 oneOf("kontiki.io/namespace-limits", "Namespace", "enforce", "warn", "off"),
                 annotation(
                     "kontiki.io/accepted-problems",
