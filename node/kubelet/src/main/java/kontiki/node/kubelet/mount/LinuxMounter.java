@@ -6,19 +6,17 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import kontiki.node.cri.ImageMount;
 import kontiki.node.kubelet.files.MountTable;
 import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.SystemCall;
+import kontiki.node.kubelet.runtime.SeLinuxRelabelPolicy;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls mount(2) and umount2(2). Thread-safe. */
 public final class LinuxMounter implements Mounter {
-  private static final Logger LOG = LoggerFactory.getLogger(LinuxMounter.class);
+  private static final String MODE = "mode=0755";
   private static final long NOSUID_NODEV = 2 | 4;
   private static final long READ_ONLY = 1;
   private static final long REMOUNT = 32;
@@ -32,26 +30,56 @@ public final class LinuxMounter implements Mounter {
   /** ENODEV: the kernel has neither this file system type nor a module for it. */
   private static final int NO_SUCH_TYPE = 19;
 
-  private final AtomicBoolean swapChecked = new AtomicBoolean();
+  /** ramfs cannot label its files, so the whole mount gets the label that containers may read. */
+  private static final String CONTAINER_CONTEXT = ",context=system_u:object_r:container_file_t:s0";
+
+  private final Path root;
+  private final String noSwapOption;
+
+  public LinuxMounter() {
+    this(Path.of("/"), "noswap");
+  }
+
+  /**
+   * Takes what differs between hosts.
+   *
+   * @param root the directory that contains /proc and /sys
+   * @param noSwapOption the tmpfs option that Linux has since 6.4, and not in user namespaces
+   */
+  LinuxMounter(Path root, String noSwapOption) {
+    this.root = root;
+    this.noSwapOption = noSwapOption;
+  }
 
   @Override
   public boolean mountTmpfs(Path directory, @Nullable Long maxBytes) throws IOException {
-    // Compares devices, because this runs on every sync of every pod's token and the mount table
-    // grows with the pods.
-    if (!isOnParentDevice(directory)) {
-      return false;
-    }
-    String options = maxBytes == null ? "mode=0755" : "mode=0755,size=" + maxBytes;
-    // Secrets must not reach the disk. Linux has the option since 6.4, and not in user namespaces.
-    if (tryMount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options + ",noswap") != 0) {
+    // Compares devices, because this runs on every sync of every pod and the mount table grows with
+    // the pods.
+    boolean missing = isOnParentDevice(directory);
+    String options = maxBytes == null ? MODE : MODE + ",size=" + maxBytes;
+    if (missing && !mountTmpfsWithoutSwap(directory, options)) {
       mount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options);
-      if (!swapChecked.getAndSet(true) && hasSwap()) {
-        LOG.warn(
-            "event=secrets-can-swap error=tmpfs lacks the option noswap: use Linux 6.4 or later, or"
-                + " turn swap off");
+    }
+    return missing;
+  }
+
+  /** Linux never swaps a ramfs. It has no size limit, so it is no substitute for other volumes. */
+  @Override
+  public boolean mountForSecrets(Path directory) throws IOException {
+    boolean missing = isOnParentDevice(directory);
+    if (missing && !mountTmpfsWithoutSwap(directory, MODE)) {
+      if (hasSwap()) {
+        String context = SeLinuxRelabelPolicy.isEnabled(root) ? CONTAINER_CONTEXT : "";
+        mount("ramfs", "ramfs", directory, NOSUID_NODEV, MODE + context);
+      } else {
+        mount("tmpfs", "tmpfs", directory, NOSUID_NODEV, MODE);
       }
     }
-    return true;
+    return missing;
+  }
+
+  private boolean mountTmpfsWithoutSwap(Path directory, String options) throws IOException {
+    return tryMount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options + "," + noSwapOption) == 0;
   }
 
   @Override
@@ -63,8 +91,8 @@ public final class LinuxMounter implements Mounter {
     return missing;
   }
 
-  private static boolean hasSwap() throws IOException {
-    Path swaps = Path.of("/proc/swaps");
+  private boolean hasSwap() throws IOException {
+    Path swaps = root.resolve("proc/swaps");
     return Files.exists(swaps) && Files.readAllLines(swaps).size() > 1;
   }
 

@@ -16,6 +16,13 @@ public interface Mounter {
    */
   boolean mountTmpfs(Path directory, @Nullable Long maxBytes) throws IOException;
 
+  /**
+   * Like {@link #mountTmpfs}, for small files that must not reach a disk, not even through swap.
+   */
+  default boolean mountForSecrets(Path directory) throws IOException {
+    return mountTmpfs(directory, null);
+  }
+
   /** Mounts a hugetlbfs on a directory unless one is mounted, and returns whether it did. */
   default boolean mountHugePages(Path directory, String options) throws IOException {
     throw new IOException("huge pages cannot be mounted");

@@ -77,7 +77,7 @@ public final class PodCheckpointStore {
       Path file = file(kind, key);
       if (!mounted || Files.notExists(file.getParent())) {
         Files.createDirectories(directory);
-        if (mounts.mountTmpfs(directory, null)) {
+        if (mounts.mountForSecrets(directory)) {
           Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
         Files.createDirectories(file.getParent());

@@ -73,7 +73,7 @@ final class ObjectVolumeWriter {
       Files.createDirectories(directory);
       if (volume.getSecret() != null || volume.getProjected() != null) {
         // Secrets must never be written to disk.
-        mounts.mountTmpfs(directory, null);
+        mounts.mountForSecrets(directory);
       }
       AtomicWriter.write(directory, files, group);
       return directory;

@@ -36,6 +36,27 @@ class LinuxMounterTest {
     }
   }
 
+  /** An option that no kernel knows stands for a kernel that lacks noswap. */
+  @Test
+  void secretsAreInRamfsIfTmpfsCouldSwap() throws IOException {
+    assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
+    LinuxMounter mounts = new LinuxMounter(directory, "unknown");
+    Path swaps = Files.createDirectory(directory.resolve("proc")).resolve("swaps");
+    Path withoutSwap = Files.createDirectory(directory.resolve("without"));
+    Path withSwap = Files.createDirectory(directory.resolve("with"));
+    try {
+      Files.writeString(swaps, "Filename Type Size Used Priority\n");
+      mounts.mountForSecrets(withoutSwap);
+      Files.writeString(swaps, "Filename Type Size Used Priority\n/swap file 1024 0 -2\n");
+      assertThat(mounts.mountForSecrets(withSwap)).isTrue();
+      assertThat(mounts.mountForSecrets(withSwap)).isFalse();
+      assertThat(Files.getFileStore(withoutSwap).type()).isEqualTo("tmpfs");
+      assertThat(Files.getFileStore(withSwap).type()).isEqualTo("ramfs");
+    } finally {
+      mounts.unmountBelow(directory);
+    }
+  }
+
   /** A missing kernel client, mount helper or server each has its own message. */
   @Test
   void explainsNfsMountFailure() throws IOException {

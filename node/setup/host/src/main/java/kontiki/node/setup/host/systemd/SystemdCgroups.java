@@ -26,6 +26,7 @@ public final class SystemdCgroups {
           "--quiet",
           "--collect",
           "--description=Kontiki cluster",
+          "--property=MemorySwapMax=0",
           "--property=TasksMax=infinity");
 
   private SystemdCgroups() {}
