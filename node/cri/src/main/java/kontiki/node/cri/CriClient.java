@@ -123,13 +123,15 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   @Override
   public void stopPodSandbox(String sandboxId) {
     var request = StopPodSandboxRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    ignoreNotFound(() -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.stopPodSandbox(request)));
+    tearDown(
+        sandboxId, () -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.stopPodSandbox(request)));
   }
 
   @Override
   public void removePodSandbox(String sandboxId) {
     var request = RemovePodSandboxRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    ignoreNotFound(() -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.removePodSandbox(request)));
+    tearDown(
+        sandboxId, () -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.removePodSandbox(request)));
   }
 
   @Override
@@ -419,6 +421,10 @@ public final class CriClient implements CriRuntime, AutoCloseable {
           UNAUTHENTICATED ->
           CriException.Reason.FAILED;
     };
+  }
+
+  private static void tearDown(String sandboxId, Runnable call) {
+    CniResults.tearDown(sandboxId, () -> ignoreNotFound(call));
   }
 
   private static void ignoreNotFound(Runnable call) {

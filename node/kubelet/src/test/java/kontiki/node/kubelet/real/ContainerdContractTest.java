@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import kontiki.node.cri.CniResults;
 import kontiki.node.cri.CriContract;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.node.cri.pb.PodSandboxState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,6 +60,24 @@ class ContainerdContractTest extends CriContract {
   void verboseStatusReportsSecurityModules() {
     assertThat(runtime().status(true).getInfoOrThrow("config"))
         .contains("\"disableApparmor\":true", "\"enableSelinux\":false");
+  }
+
+  /** A full disk or a power loss leaves such a file. */
+  @Test
+  void stopsSandboxWhoseCniResultIsEmpty() throws IOException {
+    String id = runtime().runPodSandbox(sandbox("torn", 0), "");
+    int emptied = 0;
+    try (var results = Files.newDirectoryStream(CniResults.DIRECTORY, "*-" + id + "-eth0")) {
+      for (Path result : results) {
+        Files.writeString(result, "");
+        emptied++;
+      }
+    }
+    assertThat(emptied).isOne();
+
+    runtime().stopPodSandbox(id);
+    assertThat(runtime().podSandboxStatus(id).getState())
+        .isEqualTo(PodSandboxState.SANDBOX_NOTREADY);
   }
 
   @Test

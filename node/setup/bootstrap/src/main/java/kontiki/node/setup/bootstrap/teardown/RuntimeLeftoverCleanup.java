@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 import java.util.List;
+import kontiki.node.cri.CniResults;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -21,7 +22,7 @@ import kontiki.node.setup.spec.LocalNode;
 final class RuntimeLeftoverCleanup {
 
   private static final Path SHIM_SOCKETS = Path.of("/run/containerd/s");
-  private static final Path CNI_RESULTS = Path.of("/var/lib/cni/results");
+  private static final Path CNI_RESULTS = CniResults.DIRECTORY;
 
   private RuntimeLeftoverCleanup() {}
 
