@@ -64,9 +64,9 @@ public final class KubeletConfigDirectory {
               "nodefs.inodesFree", "5%",
               "imagefs.available", "1Gi",
               "imagefs.inodesFree", "5%"));
-      // Short, because there are few other nodes to schedule on in the meantime.
-      fields.put("evictionPressureTransitionPeriod", "30s");
     }
+    // Short, because a small cluster has few other nodes to schedule on in the meantime.
+    fields.put("evictionPressureTransitionPeriod", "30s");
     if (isHardened) {
       HardeningProfile.addKubeletDefaults(fields);
     }
