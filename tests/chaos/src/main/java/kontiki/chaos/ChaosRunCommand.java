@@ -57,6 +57,14 @@ final class ChaosRunCommand implements Callable<Integer> {
   private int members = 3;
 
   @Option(
+      names = "--hosts",
+      paramLabel = "N",
+      description =
+          "With --target cluster: 1, or 3 for control plane hosts in namespaces, as set up by"
+              + " 'kontiki init' and 'kontiki join' (default: 1).")
+  private int hosts = 1;
+
+  @Option(
       names = "--time",
       paramLabel = "SECONDS",
       description = "How long to inject faults (default: 30).")
@@ -180,7 +188,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       verdicts =
           isCluster
               ? KubernetesChaosTarget.run(
-                  plan, clients, members, launcher(), spec.commandLine().getOut())
+                  plan, clients, members, hosts, launcher(), spec.commandLine().getOut())
               : run(plan, runDirectory.path());
     } catch (IOException e) {
       runDirectory.writeFailure(e);
@@ -213,6 +221,9 @@ final class ChaosRunCommand implements Callable<Integer> {
   private void checkNumbers() {
     if (!List.of(1, 3, 5).contains(members)) {
       throw new IllegalArgumentException("--members must be 1, 3 or 5, not " + members);
+    }
+    if (hosts != 1 && (hosts != 3 || members != 3)) {
+      throw new IllegalArgumentException("--hosts must be 1, or 3 with three members");
     }
     if (seconds < 1 || seconds > MAX_SECONDS) {
       throw new IllegalArgumentException(

@@ -26,6 +26,9 @@ final class KubernetesChaosTarget {
    */
   static boolean isSelected(String target, ParseResult options) {
     if (target.equals("store")) {
+      if (options.hasMatchedOption("--hosts")) {
+        throw new IllegalArgumentException("--hosts requires --target cluster");
+      }
       return false;
     }
     if (!target.equals("cluster")) {
@@ -62,13 +65,13 @@ final class KubernetesChaosTarget {
   }
 
   static List<CheckerVerdict> run(
-      ChaosRun.Plan plan, int clients, int members, String launcher, PrintWriter out)
+      ChaosRun.Plan plan, int clients, int members, int hosts, String launcher, PrintWriter out)
       throws IOException, InterruptedException {
     var clusterPlan =
         new KubernetesChaosRun.Plan(
             plan.seed(), plan.time(), plan.faults(), plan.quietPeriod(), clients, plan.history());
     var directory = Objects.requireNonNull(plan.history().toAbsolutePath().getParent());
-    new KubernetesChaosRun(clusterPlan, directory, launcher, members, out).run();
+    new KubernetesChaosRun(clusterPlan, directory, launcher, members, hosts, out).run();
     return HistoryCheckers.check(HistoryFile.read(plan.history()));
   }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import kontiki.base.Release;
 import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.cli.RootCommand;
+import kontiki.base.limits.HeapFailpoint;
 import kontiki.base.platform.Platform;
 import kontiki.pki.ca.TerminalWriter;
 import kontiki.pki.transport.CommandTls;
@@ -94,6 +95,7 @@ public final class Main implements Runnable, RootCommand {
       System.setErr(
           new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
       HeapMonitor.start();
+      HeapFailpoint.startIfEnabled();
       DeadPeerDetection.runAsComponent();
     } else if (commandName(arguments).equals(Optional.of("supervise"))) {
       HeapMonitor.start();

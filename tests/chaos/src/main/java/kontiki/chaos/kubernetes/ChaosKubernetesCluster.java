@@ -1,5 +1,6 @@
 package kontiki.chaos.kubernetes;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -13,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import kontiki.base.limits.HeapFailpoint;
 import kontiki.base.process.CommandRunner;
 import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.FaultyDisk;
@@ -25,28 +28,20 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster dedicated to one run, managed with {@code kontiki up} and {@code kontiki down}, with
- * its own data directory and kubeconfig. A host can run only one cluster: if another is running,
- * {@code up} fails and changes nothing. The supervisor restarts components that exit.
+ * A cluster dedicated to one run, with all of its data in the run's directory. Each host's
+ * supervisor restarts components that exit.
  */
-final class ChaosKubernetesCluster implements AutoCloseable {
+abstract sealed class ChaosKubernetesCluster implements AutoCloseable
+    permits SingleHostCluster, ThreeHostCluster {
   /** The DNS address that the nodes provide to pods. */
   static final String CLUSTER_DNS = "10.96.0.10";
 
-  /** The address of this host on the node network. */
-  private static final String HOST_ADDRESS = "10.200.0.1";
-
   /** The size of a node's disk: several times the free space that the node requires. */
-  private static final int DISK_MEBIBYTES = 4096;
+  static final int DISK_MEBIBYTES = 4096;
 
-  private static final int LOG_DISK_MEBIBYTES = 512;
-
-  /** The last byte of the first node's address. */
-  private static final int FIRST_NODE_HOST = 11;
-
-  private static final int API_PORT = 6443;
-  private static final int KUBELET_PORT = 10250;
-  private static final int FIRST_STORE_PORT = 2379;
+  static final int API_PORT = 6443;
+  static final int KUBELET_PORT = 10250;
+  static final int STORE_PORT = 2379;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final String RUNNING = "running";
 
@@ -55,6 +50,10 @@ final class ChaosKubernetesCluster implements AutoCloseable {
     /** Returns the name without the member or node, such as {@code store} or {@code kubelet}. */
     String type() {
       return name.startsWith("store-") ? "store" : name.substring(name.indexOf('/') + 1);
+    }
+
+    boolean isJvm() {
+      return !type().equals("containerd");
     }
 
     Optional<String> node() {
@@ -68,12 +67,9 @@ final class ChaosKubernetesCluster implements AutoCloseable {
     }
   }
 
-  private final Path runDirectory;
-  private final Path data;
-  private final String launcher;
-  private final int members;
-  private final int nodes;
-  private final List<FaultKind> faults;
+  final Path runDirectory;
+  final String launcher;
+  final List<FaultKind> faults;
   private final Map<Path, FaultyDisk> disks = new LinkedHashMap<>();
   private volatile @Nullable Process currentCommand;
   private boolean closed;
@@ -84,88 +80,87 @@ final class ChaosKubernetesCluster implements AutoCloseable {
    * @param faults those of the run, which may need a small heap, or file systems that are backed by
    *     files in the run directory
    */
-  ChaosKubernetesCluster(
-      Path runDirectory, String launcher, int members, int nodes, List<FaultKind> faults) {
+  ChaosKubernetesCluster(Path runDirectory, String launcher, List<FaultKind> faults) {
     this.runDirectory = runDirectory.toAbsolutePath();
-    this.data = this.runDirectory.resolve("cluster");
     this.launcher = launcher;
-    this.members = members;
-    this.nodes = nodes;
     this.faults = faults;
   }
 
   /**
    * Starts the cluster and waits until every node is ready.
    *
-   * @throws IOException with the error from {@code up} if it fails
+   * @throws IOException with the error of the command that fails
    */
-  void start() throws IOException, InterruptedException {
+  abstract void start() throws IOException, InterruptedException;
+
+  /** Copies the logs to the run directory, and stops whatever {@link #start} has started. */
+  abstract void remove() throws IOException, InterruptedException;
+
+  /** Returns the data directory of a component's host. */
+  abstract Path dataDirectory(Component component);
+
+  /** Returns the data directory that has the credentials of the run's clients. */
+  abstract Path adminDirectory();
+
+  /** Returns the mount point of the disk to which a component writes. */
+  abstract Path diskDirectory(Component component);
+
+  /** Returns where a component serves other components, if it does. */
+  abstract Optional<InetSocketAddress> address(Component component);
+
+  /** Starts a DNS server on this machine, which is the nodes' upstream resolver. */
+  abstract FakeUpstreamDns startUpstreamDns() throws IOException;
+
+  abstract List<URI> storeMembers();
+
+  abstract List<String> nodes();
+
+  /** Returns the components from the supervisors' latest state files, in their order. */
+  abstract List<Component> components() throws IOException;
+
+  /** Returns whether a directory of /proc is that of a node's container, or of its monitor. */
+  abstract boolean runsPodOf(String node, Path process);
+
+  boolean fillsDisks() {
     List<FaultKind> resources = ResourceFaultInjector.resources(faults);
-    mountDisks(
-        resources.contains(FaultKind.EXHAUST_DISK) || resources.contains(FaultKind.EXHAUST_INODES));
-    // Use separate processes so that each component can be killed independently.
-    var options =
-        new ArrayList<>(
-            List.of(
-                "--isolated", "--members=" + members, "--nodes=" + nodes, "--processes=separate"));
-    if (resources.contains(FaultKind.EXHAUST_HEAP)) {
-      options.add("--jvm-options=control-plane=-Xmx" + HeapFiller.HEAP_MEBIBYTES + "m");
-    }
-    runKontiki("up", options.toArray(String[]::new));
+    return resources.contains(FaultKind.EXHAUST_DISK)
+        || resources.contains(FaultKind.EXHAUST_INODES);
   }
 
-  private void mountDisks(boolean forAllComponents) throws IOException {
-    if (forAllComponents || faults.contains(FaultKind.FULL_DISK)) {
-      for (String node : nodes()) {
-        mount(data.resolve("nodes").resolve(node), DISK_MEBIBYTES);
-      }
+  /** Returns the flags that give the components of a host small heaps, if the run fills them. */
+  List<String> jvmOptions(Path data, boolean hasEtcdProcess) {
+    if (!ResourceFaultInjector.resources(faults).contains(FaultKind.EXHAUST_HEAP)) {
+      return List.of();
     }
-    if (forAllComponents) {
-      for (int member = 1; member <= members; member++) {
-        mount(data.resolve("store/m" + member), DISK_MEBIBYTES);
-      }
-      mount(data.resolve("log"), LOG_DISK_MEBIBYTES);
-    }
+    return Stream.of("control-plane", "etcd", "node")
+        .filter(role -> hasEtcdProcess || !role.equals("etcd"))
+        .map(role ->
+            "--jvm-options=%s=-Xmx%dm -D%s=%s"
+                .formatted(
+                    role, HeapFiller.HEAP_MEBIBYTES, HeapFailpoint.PROPERTY, data.resolve("run")))
+        .toList();
   }
 
-  private void mount(Path directory, int mebibytes) throws IOException {
+  /** Makes a component fill its own heap, until the result is closed. */
+  Closeable fillHeap(Component component) throws IOException {
+    Path directory = dataDirectory(component).resolve("run");
+    Path file = HeapFailpoint.file(directory, innerPid(component.pid()).orElse(0));
+    Files.createFile(file);
+    return () -> Files.delete(file);
+  }
+
+  void mount(Path directory, int mebibytes) throws IOException {
     disks.put(directory, FaultyDisk.mount(directory, runDirectory, mebibytes));
   }
 
-  /** Returns the disk of a component's data, or that of the logs if it has no data. */
   FaultyDisk disk(Component component) {
-    Path directory =
-        component.type().equals("store")
-            ? data.resolve(component.name().replace('-', '/'))
-            : component.node().map(data.resolve("nodes")::resolve).orElse(data.resolve("log"));
+    Path directory = diskDirectory(component);
     return Objects.requireNonNull(disks.get(directory), "the run has no disk at " + directory);
   }
 
-  /** Returns where a component serves other components, if it does. */
-  Optional<InetSocketAddress> address(Component component) {
-    return switch (component.type()) {
-      case "apiserver" -> Optional.of(new InetSocketAddress(HOST_ADDRESS, API_PORT));
-      case "store" -> {
-        URI member =
-            storeMembers()
-                .get(Integer.parseInt(component.name().substring("store-m".length())) - 1);
-        yield Optional.of(new InetSocketAddress(member.getHost(), member.getPort()));
-      }
-      case "kubelet" ->
-          component
-              .node()
-              .map(node ->
-                  new InetSocketAddress(
-                      "10.200.0." + (FIRST_NODE_HOST + nodes().indexOf(node)), KUBELET_PORT));
-      default -> Optional.empty();
-    };
-  }
-
-  private void runKontiki(String command, String... options)
-      throws IOException, InterruptedException {
-    var words = new ArrayList<>(List.of(launcher, command, "--data-dir", data.toString()));
-    words.addAll(List.of(options));
-    Path log = runDirectory.resolve(command + ".log");
+  /** Runs a command of Kontiki and returns its output, which also stays in the file NAME.log. */
+  List<String> run(String name, List<String> words) throws IOException, InterruptedException {
+    Path log = runDirectory.resolve(name + ".log");
     var builder =
         new ProcessBuilder(words)
             .redirectErrorStream(true)
@@ -184,39 +179,22 @@ final class ChaosKubernetesCluster implements AutoCloseable {
               .findFirst()
               .map(line -> line.substring("error: ".length()))
               .orElse(lines.isEmpty() ? "no output" : lines.getLast());
-      throw new IOException("kontiki " + command + ": " + error);
+      throw new IOException("kontiki " + name + ": " + error);
     }
+    return Files.readAllLines(log);
   }
 
   /** Returns a client with the admin certificate. The caller must close it. */
   ApiClient connect() throws IOException {
-    return ApiClient.connect(KubeConfig.load(data.resolve("admin.kubeconfig")));
-  }
-
-  /** Starts a DNS server on this host and makes it the nodes' upstream resolver. */
-  FakeUpstreamDns startUpstreamDns() throws IOException {
-    var server = FakeUpstreamDns.start(new InetSocketAddress(HOST_ADDRESS, 53));
-    Files.writeString(data.resolve("resolv.conf"), "nameserver " + HOST_ADDRESS + "\n");
-    return server;
-  }
-
-  List<URI> storeMembers() {
-    return IntStream.range(0, members)
-        .mapToObj(member -> URI.create("https://127.0.0.1:" + (FIRST_STORE_PORT + 2 * member)))
-        .toList();
+    return ApiClient.connect(KubeConfig.load(adminDirectory().resolve("admin.kubeconfig")));
   }
 
   TlsIdentity storeIdentity() throws IOException {
-    Path pki = data.resolve("pki/store-client");
+    Path pki = adminDirectory().resolve("pki/store-client");
     return TlsIdentity.load(pki.resolve("kv.crt"), pki.resolve("kv.key"), pki.resolve("ca.crt"));
   }
 
-  List<String> nodes() {
-    return IntStream.rangeClosed(1, nodes).mapToObj(node -> "kn" + node).toList();
-  }
-
-  /** Returns the components from the supervisor's latest state file, in its order. */
-  List<Component> components() throws IOException {
+  static List<Component> readComponents(Path data) throws IOException {
     return Json.parseObject(Files.readAllBytes(data.resolve("run/state.json")))
         .objects("components")
         .stream()
@@ -234,14 +212,9 @@ final class ChaosKubernetesCluster implements AutoCloseable {
         command.add(Long.toString(component.pid));
       }
     }
-    // Containers are in the node's cgroups, and their monitor processes have the node's directory
-    // in their command line.
-    String group = "/kontiki/" + node + "/";
-    String nodeDirectory = data.resolve("nodes").resolve(node) + "/";
     try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
       for (Path process : processes) {
-        if (fileContains(process.resolve("cgroup"), group)
-            || fileContains(process.resolve("cmdline"), nodeDirectory)) {
+        if (runsPodOf(node, process)) {
           command.add(process.getFileName().toString());
         }
       }
@@ -250,12 +223,22 @@ final class ChaosKubernetesCluster implements AutoCloseable {
     CommandRunner.tryRun("", command);
   }
 
-  private static boolean fileContains(Path file, String words) {
+  /** Reads a file that may be gone, such as one of a process in /proc. It is then empty. */
+  static String read(Path file) {
     try {
-      return Files.readString(file, StandardCharsets.ISO_8859_1).contains(words);
-    } catch (IOException exited) {
-      return false;
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException gone) {
+      return "";
     }
+  }
+
+  /** Returns the PID that a process has in its own PID namespace, unless it has exited. */
+  static OptionalLong innerPid(long pid) {
+    return read(Path.of("/proc/" + pid + "/status"))
+        .lines()
+        .filter(line -> line.startsWith("NSpid:"))
+        .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf('\t') + 1)))
+        .findFirst();
   }
 
   /** Returns whether the component is healthy in a new process within the timeout. */
@@ -305,12 +288,8 @@ final class ChaosKubernetesCluster implements AutoCloseable {
         starting.destroy();
         starting.waitFor();
       }
-      if (!Files.exists(data)) {
-        return;
-      }
-      saveLogs();
       try {
-        runKontiki("down", "--yes", "--grace-period", "0");
+        remove();
       } finally {
         for (var disk : disks.values()) {
           disk.closeIfMounted();
@@ -318,17 +297,16 @@ final class ChaosKubernetesCluster implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException(
-          "interrupted: delete the cluster with 'kontiki down --data-dir " + data + "'", e);
+      throw new IOException("interrupted while removing the cluster in " + runDirectory, e);
     }
   }
 
-  private void saveLogs() throws IOException {
+  void saveLogs(Path data, String prefix) throws IOException {
     Path logs = data.resolve("log");
     if (Files.isDirectory(logs)) {
       try (var files = Files.list(logs)) {
         for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
-          Files.copy(log, runDirectory.resolve(log.getFileName()));
+          Files.copy(log, runDirectory.resolve(prefix + log.getFileName()));
         }
       }
     }

@@ -19,7 +19,7 @@ import kontiki.orchestrator.client.ApiRequest;
  * is no limit. Closing it deletes them. Not thread-safe.
  */
 final class HeapFiller implements Closeable {
-  /** The heap of each process of the control plane, in a run with this fault. */
+  /** The heap of each component, in a run with this fault. */
   static final int HEAP_MEBIBYTES = 256;
 
   private static final List<String> NAMESPACES =

@@ -27,7 +27,6 @@ import kontiki.chaos.workload.CallRecorder;
  * separate thread.
  */
 public final class KubernetesChaosRun {
-  private static final int NODES = 2;
   private static final String NAMESPACE = "chaos";
   static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(4);
   private static final Duration WATCH_TIMEOUT = Duration.ofMinutes(1);
@@ -56,11 +55,15 @@ public final class KubernetesChaosRun {
   /**
    * @param launcher the {@code kontiki} executable
    * @param members the number of etcd members: 1 or 3
+   * @param hosts the number of hosts: 1, or 3 with a member on each
    */
   public KubernetesChaosRun(
-      Plan plan, Path directory, String launcher, int members, PrintWriter out) {
+      Plan plan, Path directory, String launcher, int members, int hosts, PrintWriter out) {
     this.plan = plan;
-    this.cluster = new ChaosKubernetesCluster(directory, launcher, members, NODES, plan.faults());
+    this.cluster =
+        hosts == 1
+            ? new SingleHostCluster(directory, launcher, members, plan.faults())
+            : new ThreeHostCluster(directory, launcher, plan.faults());
     this.out = out;
   }
 

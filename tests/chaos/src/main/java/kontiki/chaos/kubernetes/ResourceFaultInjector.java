@@ -96,7 +96,7 @@ final class ResourceFaultInjector {
         cluster.components().stream()
             .filter(component ->
                 switch (kind) {
-                  case EXHAUST_HEAP -> component.type().equals("apiserver");
+                  case EXHAUST_HEAP -> component.isJvm();
                   case EXHAUST_CONNECTIONS -> cluster.address(component).isPresent();
                   default -> true;
                 })
@@ -138,7 +138,10 @@ final class ResourceFaultInjector {
         disk.fillInodes();
         yield disk::freeInodes;
       }
-      case EXHAUST_HEAP -> HeapFiller.fill(session.client());
+      case EXHAUST_HEAP ->
+          component.type().equals("apiserver")
+              ? HeapFiller.fill(session.client())
+              : cluster.fillHeap(component);
       case EXHAUST_FILES -> limit(component, ProcessLimits::exhaustFileDescriptors);
       case EXHAUST_PIDS -> limit(component, ProcessLimits::exhaustPids);
       case EXHAUST_CONNECTIONS -> IdleConnections.open(cluster.address(component).orElseThrow());
