@@ -1,5 +1,6 @@
 package kontiki.node.gateway;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
@@ -29,6 +30,7 @@ import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressHostReader;
+import kontiki.node.gateway.objects.NginxConfigMaps;
 import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteEntry;
@@ -64,6 +66,7 @@ final class GatewayController implements AutoCloseable {
   private final InformerSet informers;
   private final Informer<Ingress> ingresses;
   private final Informer<IngressClass> classes;
+  private final Informer<ConfigMap> nginxConfigMaps;
   private final Informer<Service> services;
   private final Informer<EndpointSlice> slices;
   private final Informer<Secret> secrets;
@@ -104,6 +107,7 @@ final class GatewayController implements AutoCloseable {
     events = new EventRecorder(api, "gateway", null, clock);
     ingresses = addInformer(Ingress.class, ListOptions.ALL);
     classes = addInformer(IngressClass.class, ListOptions.ALL);
+    nginxConfigMaps = addInformer(ConfigMap.class, NginxConfigMaps.SELECTOR);
     services = addInformer(Service.class, ListOptions.ALL);
     slices =
         addInformer(EndpointSlice.class, ListOptions.ALL).transform(EndpointSliceTrimmer::trim);
@@ -193,7 +197,9 @@ final class GatewayController implements AutoCloseable {
 
   private @Nullable Duration refresh() {
     long startNanos = System.nanoTime();
-    IngressClasses own = IngressClasses.of(classes.store().list());
+    IngressClasses own =
+        IngressClasses.of(
+            classes.store().list(), NginxConfigMaps.of(nginxConfigMaps.store().list()));
     List<Ingress> all = ingresses.store().list();
     List<Ingress> served = IngressHostReader.served(all, own);
     boolean isComplete = gateways.hasSynced();

@@ -1,5 +1,6 @@
 package kontiki.node.gateway;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.gatewayapi.v1.BackendTLSPolicy;
@@ -21,7 +22,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
+import kontiki.node.gateway.objects.IgnoredRestrictions;
 import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.node.gateway.objects.NginxConfigMaps;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.client.Store;
@@ -47,7 +50,9 @@ final class HostRouteObjects {
         IngressClasses.of(
             source
                 .list(ResourceRef.of(IngressClass.class), IngressClass.class, "")
-                .orElseGet(this::assumedClasses));
+                .orElseGet(this::assumedClasses),
+            new NginxConfigMaps(namespace ->
+                source.list(ResourceRef.of(ConfigMap.class), ConfigMap.class, namespace)));
     gatewayApi = readGatewayApi();
   }
 
@@ -66,6 +71,8 @@ final class HostRouteObjects {
                 .withNewMetadata()
                 .withName(IngressClasses.className(one).orElse(""))
                 .addToAnnotations(IngressClasses.DEFAULT, "true")
+                .addToAnnotations(
+                    IgnoredRestrictions.ANNOTATION, IgnoredRestrictions.SEPARATE_ADDRESS)
                 .endMetadata()
                 .withNewSpec()
                 .withController(IngressClasses.CONTROLLER)

@@ -7,22 +7,31 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
+import kontiki.node.gateway.objects.IgnoredRestrictions;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.IngressPlan;
 import kontiki.node.gateway.objects.IngressProblem;
+import kontiki.node.gateway.objects.NginxConfigMaps;
+import kontiki.node.gateway.objects.UnsupportedAnnotations;
+import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.client.Store;
 
@@ -45,13 +54,29 @@ public final class IngressMigrationCheck {
   /** A warning of the gateway. With the verdict SAME, ingress-nginx has that problem too. */
   public record Finding(Verdict verdict, String message) {}
 
+  private static final Pattern OTHER_CONTROLLER =
+      Pattern.compile("traefik|haproxy|kong|contour|istio|cilium|apisix|^alb$|^gce");
+
   private final IngressClasses classes;
   private final IngressPlan plan;
+  private final boolean hasNginxIngress;
+  private final Set<String> knownClasses;
+  private final Set<String> usedClasses = new TreeSet<>();
+
+  /** The namespaces whose restrictions would no longer cover the other Ingresses of a host. */
+  private final Map<HostPattern, Set<String>> unserved = new HashMap<>();
 
   /** The Ingresses need distinct names. */
   public IngressMigrationCheck(
       List<Ingress> ingresses, RouteObjectSource source, String clusterDomain) {
-    classes = IngressClasses.afterMigration(list(source, IngressClass.class), ingresses);
+    List<IngressClass> existing = list(source, IngressClass.class);
+    knownClasses =
+        existing.stream().map(one -> one.getMetadata().getName()).collect(Collectors.toSet());
+    classes = IngressClasses.afterMigration(existing, ingresses, list(source, ConfigMap.class));
+    List<Ingress> served = IngressHostReader.served(ingresses, classes);
+    hasNginxIngress = served.stream().anyMatch(classes::isNginx);
+    HostnameNamespaceOwners owners =
+        HostnameNamespaceOwners.of(IngressHostReader.claims(served, classes));
     Function<String, Optional<Service>> services =
         key ->
             source.get(Service.class, key).orElseGet(() -> List.of(assumedService(key))).stream()
@@ -61,9 +86,7 @@ public final class IngressMigrationCheck {
             ingresses,
             new IngressPlan.Context(
                 classes,
-                HostnameNamespaceOwners.of(
-                    IngressHostReader.claims(
-                        IngressHostReader.served(ingresses, classes), classes)),
+                owners,
                 new BackendResolver(
                     services,
                     BackendResolver.indexSlices(list(source, EndpointSlice.class)),
@@ -71,6 +94,16 @@ public final class IngressMigrationCheck {
                     new ClusterInternalDestinations(
                         clusterDomain, ClusterInternalDestinations.CLOSED.guard())),
                 source::authSecret));
+    for (Ingress ingress : served) {
+      IngressClasses.className(ingress).ifPresent(usedClasses::add);
+      String namespace = ingress.getMetadata().getNamespace();
+      boolean isBlocked =
+          problems(ingress).stream().anyMatch(one -> one.reason() == IngressProblem.Reason.BLOCKED);
+      hosts(ingress)
+          .filter(
+              host -> host.equals(HostPattern.EVERY) ? isBlocked : !owners.allows(host, namespace))
+          .forEach(host -> unserved.computeIfAbsent(host, _ -> new TreeSet<>()).add(namespace));
+    }
   }
 
   private static <T extends HasMetadata> List<T> list(RouteObjectSource source, Class<T> type) {
@@ -89,16 +122,92 @@ public final class IngressMigrationCheck {
         .build();
   }
 
+  /** Returns whether the global settings of ingress-nginx apply to any of the Ingresses. */
+  public boolean hasNginxIngress() {
+    return hasNginxIngress;
+  }
+
   /** Returns the findings for one of the Ingresses, the worst first. */
   public List<Finding> findings(Ingress ingress) {
     if (!classes.serves(ingress)) {
       return List.of(new Finding(Verdict.SKIPPED, "Its class belongs to another controller"));
     }
-    return plan.problems().getOrDefault(Store.key(ingress), List.of()).stream()
-        .flatMap(problem ->
-            verdict(problem.reason()).map(one -> new Finding(one, problem.message())).stream())
+    Stream<Finding> ofGateway =
+        problems(ingress).stream()
+            .flatMap(problem ->
+                verdict(problem.reason()).map(one -> new Finding(one, problem.message())).stream());
+    return Stream.concat(ofGateway, differencesWithoutEvents(ingress).stream())
         .sorted(Comparator.comparing(Finding::verdict).reversed())
         .toList();
+  }
+
+  private List<IngressProblem> problems(Ingress ingress) {
+    return plan.problems().getOrDefault(Store.key(ingress), List.of());
+  }
+
+  private static Stream<HostPattern> hosts(Ingress ingress) {
+    return ingress.getSpec().getRules().stream()
+        .map(rule -> IngressHostReader.host(rule.getHost()))
+        .distinct();
+  }
+
+  private List<Finding> differencesWithoutEvents(Ingress ingress) {
+    List<Finding> findings = new ArrayList<>();
+    String name = IngressClasses.className(ingress).orElse("");
+    if (!isForNginxOrGateway(ingress, name)) {
+      findings.add(
+          new Finding(
+              Verdict.UNKNOWN,
+              "It may be written for a controller other than ingress-nginx, whose own configuration"
+                  + " this check does not read. If its IngressClass is in a file, add that with"
+                  + " -f"));
+    }
+    if (usedClasses.size() > 1 && classes.isNginx(ingress)) {
+      findings.add(
+          new Finding(
+              Verdict.DIFFERS,
+              "The classes %s would share one address, even if one of them is internal"
+                  .formatted(String.join(", ", usedClasses))));
+    }
+    List<String> ignored = classes.ignoredAnnotations(ingress);
+    if (!ignored.isEmpty()) {
+      findings.add(
+          new Finding(
+              Verdict.DIFFERS,
+              IgnoredRestrictions.ANNOTATION + " turns off " + String.join(", ", ignored)));
+    }
+    String namespace = ingress.getMetadata().getNamespace();
+    hosts(ingress)
+        .forEach(host ->
+            unserved.getOrDefault(host, Set.of()).stream()
+                .filter(other -> !other.equals(namespace))
+                .findFirst()
+                .ifPresent(other ->
+                    findings.add(
+                        new Finding(
+                            Verdict.DIFFERS,
+                            "An Ingress of the namespace %s is not served on the host %s, so its restrictions do not apply to the requests that this one gets"
+                                .formatted(other, host)))));
+    return findings;
+  }
+
+  /** Without its IngressClass, only names tell which controller an Ingress is written for. */
+  private boolean isForNginxOrGateway(Ingress ingress, String className) {
+    if (OTHER_CONTROLLER.matcher(className).find()) {
+      return knownClasses.contains(className) && classes.isNginx(ingress);
+    }
+    Set<String> keys =
+        Objects.requireNonNullElse(ingress.getMetadata().getAnnotations(), Map.<String, String>of())
+            .keySet();
+    if (keys.stream().anyMatch(UnsupportedAnnotations::isForeign)) {
+      return classes.isNginx(ingress)
+          && (knownClasses.contains(className)
+              || (className.contains("nginx")
+                  && keys.stream().noneMatch(key -> key.startsWith("nginx.org/"))));
+    }
+    return knownClasses.contains(className)
+        || className.matches("|kontiki|.*nginx.*")
+        || keys.stream().anyMatch(key -> key.startsWith("nginx.ingress.kubernetes.io/"));
   }
 
   private static Optional<Verdict> verdict(IngressProblem.Reason reason) {
@@ -113,18 +222,16 @@ public final class IngressMigrationCheck {
 
   /** Returns a finding if this is the ConfigMap of ingress-nginx, and it has settings. */
   public static Optional<Finding> globalSettings(ConfigMap map) {
-    Map<String, String> labels = LabelSelectors.labels(map);
     TreeSet<String> keys =
         new TreeSet<>(Objects.requireNonNullElse(map.getData(), Map.<String, String>of()).keySet());
     // These only decide which annotations ingress-nginx accepts.
     keys.removeAll(List.of("allow-snippet-annotations", "annotations-risk-level"));
-    return keys.isEmpty()
-            || !labels.getOrDefault("app.kubernetes.io/name", "").endsWith("ingress-nginx")
+    return keys.isEmpty() || !NginxConfigMaps.isOfNginx(map)
         ? Optional.empty()
         : Optional.of(
             new Finding(
                 Verdict.DIFFERS,
-                "The gateway does not read these global settings. Put those that you need, above"
+                "The gateway does not apply these global settings. Put those that you need, above"
                     + " all access restrictions, on the IngressClass as annotations: "
                     + String.join(", ", keys)));
   }

@@ -3,6 +3,7 @@ package kontiki.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -64,6 +65,34 @@ class GatewayControllerTest {
     }
   }
 
+  @Test
+  void blocksAClassWhileTheConfigMapOfIngressNginxHasARestriction() throws InterruptedException {
+    create(
+        IngressClass.class,
+        "{'metadata': {'name': 'nginx', 'annotations': {'kontiki.io/serve': 'true'}}, 'spec':"
+            + " {'controller': 'k8s.io/ingress-nginx'}}");
+    create(
+        Ingress.class,
+        "{'metadata': {'namespace': 'default', 'name': 'web', 'annotations':"
+            + " {'nginx.ingress.kubernetes.io/app-root': '/app'}}, 'spec': {'ingressClassName':"
+            + " 'nginx', 'defaultBackend': {'service': {'name': 'web', 'port': {'number': 80}}}}}");
+    String map =
+        "{'metadata': {'namespace': 'ingress-nginx', 'name': '%s', 'labels':"
+            + " {'app.kubernetes.io/name': 'ingress-nginx'}}, 'data': {%s}}";
+    create(ConfigMap.class, map.formatted("empty", ""));
+    var request = RoutingRequestAttributes.of(false, "GET", "a.test", "/", _ -> Optional.empty());
+    try (GatewayController controller = start(List.of())) {
+      assertThat(controller.router().decide(request, "/", 0))
+          .isInstanceOf(RoutingDecision.Redirect.class);
+      create(ConfigMap.class, map.formatted("settings", "'block-cidrs': '192.0.2.0/24'"));
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() ->
+              controller.router().decide(request, "/", 0) instanceof RoutingDecision.Reject reject
+                  && reject.status() == 503);
+    }
+  }
+
   private GatewayController start(List<String> addresses) throws InterruptedException {
     GatewayController controller =
         new GatewayController(
@@ -81,8 +110,9 @@ class GatewayControllerTest {
   void recordsEachProblemOnTheObjectThatHasIt() throws InterruptedException {
     create(
         IngressClass.class,
-        "{'metadata': {'name': 'k', 'annotations': {'nginx.ingress.kubernetes.io/limit-rps': 'x'}},"
-            + " 'spec': {'controller': 'kontiki.io/gateway'}}");
+        "{'metadata': {'name': 'k', 'annotations':"
+            + " {'nginx.ingress.kubernetes.io/proxy-read-timeout': 'x'}}, 'spec': {'controller':"
+            + " 'kontiki.io/gateway'}}");
     String metadata = "'namespace': 'default', 'name': 'web'";
     create(
         Service.class,

@@ -21,6 +21,7 @@ import kontiki.node.gateway.IngressMigrationCheck.Finding;
 import kontiki.node.gateway.IngressMigrationCheck.Verdict;
 import kontiki.node.gateway.RouteObjectSource;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
+import kontiki.node.gateway.objects.NginxConfigMaps;
 import kontiki.node.reach.IngressFiles.Located;
 import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.client.ApiClient;
@@ -57,6 +58,8 @@ import picocli.CommandLine.Spec;
       "  helm template shop ./chart | kontiki ctl check-ingress -f - -o json"
     })
 public final class CheckIngressCommand implements Callable<Integer> {
+  private static final String CONFIG_MAP = "the ConfigMap of ingress-nginx";
+
   /** The findings for one object. The file is empty for an object of a cluster. */
   record Result(String file, String object, Verdict verdict, List<Finding> findings) {
     Result(String file, String object, List<Finding> findings) {
@@ -98,6 +101,7 @@ public final class CheckIngressCommand implements Callable<Integer> {
   private @Nullable String output;
 
   private final List<Result> results = new ArrayList<>();
+  private boolean hasNginxIngress;
 
   @Override
   public Integer call() throws IOException {
@@ -143,20 +147,23 @@ public final class CheckIngressCommand implements Callable<Integer> {
     try (ApiClient api = ApiClient.connect(cluster.load())) {
       // Ingresses of all namespaces compete for hosts.
       List<Ingress> all = api.resource(Ingress.class).listAll(ListOptions.ALL).items();
+      ClusterObjects objects = new ClusterObjects(api);
       check(
           all.stream().map(CheckIngressCommand::located).toList(),
-          new ClusterObjects(api),
+          objects,
           cluster.explicitNamespace().orElse(""));
-      ifReadable(
-              "the ConfigMap of ingress-nginx",
-              () ->
-                  api.resource(ConfigMap.class)
-                      .list(
-                          ListOptions.labels(
-                              "app.kubernetes.io/name in (ingress-nginx,rke2-ingress-nginx)"))
-                      .items())
-          .orElse(List.of())
-          .forEach(map -> checkSettings(located(map)));
+      objects.configMaps.orElse(List.of()).forEach(map -> checkSettings(located(map)));
+      if (hasNginxIngress && objects.configMaps.filter(List::isEmpty).isPresent()) {
+        results.add(
+            new Result(
+                "",
+                CONFIG_MAP,
+                List.of(
+                    new Finding(
+                        Verdict.UNKNOWN,
+                        "No ConfigMap has the label app.kubernetes.io/name=ingress-nginx, so global"
+                            + " restrictions were not checked"))));
+      }
     }
   }
 
@@ -168,6 +175,7 @@ public final class CheckIngressCommand implements Callable<Integer> {
     IngressMigrationCheck check =
         new IngressMigrationCheck(
             all.stream().map(Located::object).toList(), source, clusterDomain);
+    hasNginxIngress = check.hasNginxIngress();
     for (Located<Ingress> one : all) {
       if (onlyNamespace.isEmpty()
           || onlyNamespace.equals(one.object().getMetadata().getNamespace())) {
@@ -199,9 +207,14 @@ public final class CheckIngressCommand implements Callable<Integer> {
   private final class ClusterObjects implements RouteObjectSource {
     private final ApiClient api;
     private final Optional<Map<String, List<Service>>> services;
+    private final Optional<List<ConfigMap>> configMaps;
 
     ClusterObjects(ApiClient api) {
       this.api = api;
+      configMaps =
+          ifReadable(
+              CONFIG_MAP,
+              () -> api.resource(ConfigMap.class).listAll(NginxConfigMaps.SELECTOR).items());
       services =
           list(ResourceRef.of(Service.class), Service.class, "")
               .map(all -> all.stream().collect(Collectors.groupingBy(Store::key)));
@@ -210,8 +223,10 @@ public final class CheckIngressCommand implements Callable<Integer> {
     @Override
     public <T extends HasMetadata> Optional<List<T>> list(
         ResourceRef resource, Class<T> type, String namespace) {
-      return ifReadable(
-          resource.plural(), () -> api.resource(type).listAll(ListOptions.ALL).items());
+      return type == ConfigMap.class
+          ? configMaps.map(all -> all.stream().map(type::cast).toList())
+          : ifReadable(
+              resource.plural(), () -> api.resource(type).listAll(ListOptions.ALL).items());
     }
 
     @Override
@@ -247,8 +262,9 @@ public final class CheckIngressCommand implements Callable<Integer> {
                     count.getKey().name().toLowerCase(Locale.ROOT) + ": " + count.getValue())
                 .collect(Collectors.joining(", ", System.lineSeparator(), "")));
     out.println(
-        "For all Ingresses: the classes share one address, even internal ones, and the gateway adds"
-            + " no Strict-Transport-Security or X-Request-ID header.");
+        "For all Ingresses: the gateway adds no Strict-Transport-Security or X-Request-ID header."
+            + " The flags of ingress-nginx were not checked"
+            + (files.isEmpty() ? "." : ", and its ConfigMap only if it is in the files."));
   }
 
   private static String printable(String text) {

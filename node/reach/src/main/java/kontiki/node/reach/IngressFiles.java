@@ -184,6 +184,14 @@ final class IngressFiles implements RouteObjectSource {
     if (value instanceof JsonObject map) {
       if (map.keys().stream().anyMatch(key -> key.startsWith(PREFIX))) {
         addChecked(file, path.strip(), sample(namespace), map);
+        if (map.keys().contains(PREFIX + "use-regex")
+            || map.keys().contains(PREFIX + "rewrite-target")) {
+          fail(
+              file,
+              path.strip() + " (paths)",
+              Verdict.UNKNOWN,
+              "They are regular expressions, which only the rendered chart has. Render it first");
+        }
       } else {
         map.forEach((key, child) -> addValues(file, path + "." + key, child, namespace));
       }
@@ -220,7 +228,11 @@ final class IngressFiles implements RouteObjectSource {
   @Override
   public <T extends HasMetadata> Optional<List<T>> list(
       ResourceRef resource, Class<T> type, String namespace) {
-    return Optional.of(classes.stream().filter(type::isInstance).map(type::cast).toList());
+    return Optional.of(
+        Stream.concat(classes.stream(), configMaps.stream().map(Located::object))
+            .filter(type::isInstance)
+            .map(type::cast)
+            .toList());
   }
 
   /** An object that is not in the files may still exist. */

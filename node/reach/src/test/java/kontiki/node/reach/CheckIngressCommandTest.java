@@ -120,17 +120,60 @@ class CheckIngressCommandTest {
     write("a/template.yaml", "{{- if .Values.ingress.enabled }}\nkind: Ingress\n{{- end }}");
     write("a/old.yaml", "apiVersion: extensions/v1beta1\nkind: Ingress\nspec: {}");
     write("a/unrelated.yaml", "- [");
-    write("b/web.yaml", ingress("mirror-target: https://a.example"));
+    write("b/web.yaml", ingress("mirror-target: https://a.example").replace("internal", "nginx"));
     Files.write(
         directory.resolve("b/windows.yaml"),
-        ingress("limit-rps: 5").replace("\n", "\r\n").getBytes(StandardCharsets.UTF_16));
+        ingress("limit-rps: 5")
+            .replace("internal", "nginx")
+            .replace("\n", "\r\n")
+            .getBytes(StandardCharsets.UTF_16));
     assertThat(check()).isEqualTo(1);
     assertThat(out).contains("found no Ingress", "add -R");
     assertThat(check("-R")).isEqualTo(3);
     assertThat(out)
         .contains("values .web.ingress.annotations", ".spec.values.annotations", "template.yaml")
-        .contains("same: 2, unknown: 1, differs: 1, blocked: 2")
+        .contains("same: 2, unknown: 2, differs: 1, blocked: 2")
         .doesNotContain("unrelated");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "traefik, nginx.ingress.kubernetes.io/limit-rps",
+    "internal, example.com/owner",
+    "internal, traefik.ingress.kubernetes.io/router.priority",
+    "nginx, nginx.org/keepalive",
+    "kontiki, traefik.ingress.kubernetes.io/router.tls"
+  })
+  void doesNotJudgeTheIngressOfAnotherController(String name, String key) throws IOException {
+    write("web.yaml", ingress("x: 5").replace(PREFIX + "x", key).replace("internal", name));
+    assertThat(check()).as(out).isEqualTo(4);
+    assertThat(out).startsWith("UNKNOWN");
+  }
+
+  @Test
+  void reportsWhatOtherObjectsDoToAnIngress() throws IOException {
+    String web = ingress("limit-rps: 5");
+    write("a.yaml", web);
+    write("b.yaml", web.replace("internal", "nginx").replace("web.", "other."));
+    assertThat(check()).isEqualTo(3);
+    assertThat(out).contains("internal, nginx would share one address", "differs: 2");
+    write("b.yaml", web.replace("  name: web", "  namespace: shop\n  name: web"));
+    assertThat(check()).isEqualTo(3);
+    assertThat(out).contains("namespace shop is not served on the host", "differs: 2");
+    write("b.yaml", ingress("auth-tls-secret: ca"));
+    assertThat(check()).isEqualTo(3);
+    assertThat(out).contains("blocked: 2");
+    write(
+        "b.yaml",
+        ingress("satisfy: any\n    kontiki.io/ignore-restrictions: " + PREFIX + "satisfy"));
+    assertThat(check()).isEqualTo(3);
+    assertThat(out).contains("turns off " + PREFIX + "satisfy", "same: 1, differs: 1");
+    write(
+        "b.yaml",
+        "{apiVersion: v1, kind: ConfigMap, data: {block-cidrs: 10.0.0.0/8}, metadata: {name: c,"
+            + " labels: {app.kubernetes.io/name: ingress-nginx}}}");
+    assertThat(check()).isEqualTo(3);
+    assertThat(out).startsWith("BLOCKED").contains("default/c has restrictions");
   }
 
   @Test

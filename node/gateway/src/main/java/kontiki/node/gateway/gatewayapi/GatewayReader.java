@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.node.gateway.objects.UnsupportedAnnotations;
 import kontiki.node.gateway.route.HostPattern;
 
 /**
@@ -53,6 +54,10 @@ final class GatewayReader {
       isPinned = readAddresses(spec, findings);
       readOtherSettings(spec, findings);
       spec.findUnreadField("gatewayClassName", "listeners")
+          .or(() -> UnsupportedAnnotations.refusal(gateway))
+          .or(() ->
+              UnsupportedAnnotations.loadBalancerRefusal(
+                  gateway, spec.object("infrastructure").textMap("annotations")))
           .ifPresent(problem -> findings.add(GatewayApiCondition.invalid(problem)));
     } catch (RuntimeException failure) {
       findings.add(GatewayApiCondition.invalid(GatewayApiCondition.describe(failure)));

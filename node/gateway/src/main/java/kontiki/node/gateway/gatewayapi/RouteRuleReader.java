@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.UnsupportedAnnotations;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RouteMatch;
@@ -59,7 +60,8 @@ final class RouteRuleReader {
 
   /** Reads the rules of a spec whose other fields have been read. */
   void read(GatewayApiFieldReader spec) {
-    Optional<String> routeProblem = spec.findUnreadField("rules");
+    Optional<String> routeProblem =
+        spec.findUnreadField("rules").or(() -> UnsupportedAnnotations.refusal(route));
     routeProblem.ifPresent(problems::add);
     for (GatewayApiFieldReader rule : spec.objects("rules")) {
       read(rule, routeProblem.isPresent());

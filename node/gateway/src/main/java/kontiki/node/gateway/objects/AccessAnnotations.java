@@ -115,6 +115,12 @@ record AccessAnnotations(
 
   private Optional<RouteAccessRestrictions.ExternalAuth> external(
       BackendResolver backends, boolean isUrlFromClass) {
+    if (annotations.strict("enable-global-auth", NginxAnnotationReader::bool).orElse(false)
+        && !annotations.has("auth-url")) {
+      problems.block(
+          "the annotation enable-global-auth asks for authentication, but the IngressClass has no"
+              + " auth-url. Add one to the class, or remove the annotation");
+    }
     // Without auth-url the others stay unread, which blocks the Ingress.
     return annotations
         .strict("auth-url", text -> server(text, backends, isUrlFromClass))

@@ -276,6 +276,10 @@ public final class BackendResolver {
     if (service == null || service.getSpec() == null) {
       return RouteBackend.unavailable(label, NO_SERVICE);
     }
+    Optional<String> refusal = UnsupportedAnnotations.backendRefusal(service);
+    if (refusal.isPresent()) {
+      return RouteBackend.unavailable(label, "on the service of this route, " + refusal.get());
+    }
     if (isExternalName(service)) {
       return externalName(label, service, requested);
     }

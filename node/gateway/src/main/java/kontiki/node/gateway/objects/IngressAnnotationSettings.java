@@ -18,6 +18,7 @@ import kontiki.node.gateway.route.RequestRewrite;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.RouteMatch;
 import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTimeouts;
 import kontiki.node.gateway.route.UrlTemplate;
@@ -50,6 +51,7 @@ final class IngressAnnotationSettings {
   private final boolean usesRegex;
   private final boolean redirectsWithTls;
   private final boolean alwaysRedirects;
+  private final ListenerAnnotations listeners;
   private final long maxBodyBytes;
   private final String protocol;
   private final Optional<UrlTemplate> rewriteTarget;
@@ -88,6 +90,10 @@ final class IngressAnnotationSettings {
         annotations.strict("ssl-redirect", NginxAnnotationReader::bool).orElse(false);
     alwaysRedirects =
         annotations.strict("force-ssl-redirect", NginxAnnotationReader::bool).orElse(false);
+    listeners =
+        isNginx
+            ? ListenerAnnotations.NONE
+            : ListenerAnnotations.read(annotations.unread(), problems);
     maxBodyBytes =
         annotations
             .lenient("proxy-body-size", NginxAnnotationReader::bytes)
@@ -210,9 +216,10 @@ final class IngressAnnotationSettings {
   }
 
   private static Optional<RateLimit> rateLimit(NginxAnnotationReader annotations, String ingress) {
-    int perSecond = annotations.count("limit-rps").orElse(0);
-    int perMinute = annotations.count("limit-rpm").orElse(0);
-    int concurrent = annotations.count("limit-connections").orElse(0);
+    int perSecond = annotations.strict("limit-rps", NginxAnnotationReader::wholeNumber).orElse(0);
+    int perMinute = annotations.strict("limit-rpm", NginxAnnotationReader::wholeNumber).orElse(0);
+    int concurrent =
+        annotations.strict("limit-connections", NginxAnnotationReader::wholeNumber).orElse(0);
     int burstFactor = annotations.count("limit-burst-multiplier").orElse(NGINX_BURST_FACTOR);
     List<Cidr> exempt =
         annotations
@@ -286,11 +293,18 @@ final class IngressAnnotationSettings {
     return appRoot;
   }
 
-  RoutePolicy policy(boolean hostHasTls) {
+  RouteMatch.Ports ports() {
+    return listeners.ports();
+  }
+
+  RoutePolicy policy(boolean hostHasTls, boolean authenticates) {
     return new RoutePolicy(
         cors,
-        access,
-        alwaysRedirects || (redirectsWithTls && hostHasTls),
+        authenticates
+            ? access
+            : new RouteAccessRestrictions(
+                access.allowed(), access.denied(), Optional.empty(), Optional.empty()),
+        alwaysRedirects || listeners.redirectsToHttps() || (redirectsWithTls && hostHasTls),
         maxBodyBytes,
         rateLimit,
         responseHeaders);

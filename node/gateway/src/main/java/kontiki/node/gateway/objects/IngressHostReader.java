@@ -104,7 +104,8 @@ public final class IngressHostReader {
         : tls.getHosts().stream().map(IngressHostReader::host);
   }
 
-  static HostPattern host(@Nullable String text) {
+  /** Parses the host of a rule, which may be absent. */
+  public static HostPattern host(@Nullable String text) {
     return HostPattern.of(Objects.requireNonNullElse(text, ""), HostPattern.Kind.ONE_LABEL);
   }
 

@@ -70,7 +70,7 @@ record IngressPathTranslator(
     }
   }
 
-  /** Returns the matcher for a location of a server-snippet. An invalid one blocks the Ingress. */
+  /** Returns the matcher for a location of a server-snippet. An invalid one blocks its hosts. */
   PathMatcher location(NginxSnippet.Location location) {
     String path = location.path();
     if (!location.modifier().startsWith("~")) {
@@ -87,8 +87,9 @@ record IngressPathTranslator(
           path,
           Optional.of(shared.compile("(?s" + flags + ").*(?:" + path + ").*")));
     } catch (IllegalArgumentException e) {
-      problems.block("a location of its server-snippet cannot be used: " + e.getMessage());
-      return PathMatcher.ALL;
+      problems.blockHosts("a location of its server-snippet cannot be used: " + e.getMessage());
+      // Not ALL, which among the rules without a host would take other namespaces' requests.
+      return PathMatcher.REST;
     }
   }
 

@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
+import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RouteMatch.Ports;
+import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.orchestrator.client.Store;
 
 /**
@@ -23,6 +26,8 @@ public record IngressPlan(
     List<RouteEntry> routes,
     Map<String, List<IngressProblem>> problems,
     List<ObjectProblem> related) {
+  private static final RouteAction OTHER_PORT =
+      new RouteAction.Reject(404, "this path is not served on this port");
 
   /** The objects that Ingresses refer to. */
   public record Context(
@@ -56,9 +61,12 @@ public record IngressPlan(
     translators.forEach(IngressTranslator::readAnnotations);
     List<RouteEntry> routes = new ArrayList<>();
     Map<IngressTranslator.PathKey, String> taken = new HashMap<>();
-    translators.forEach(translator -> routes.addAll(translator.routes(taken)));
+    BlockedHosts blockedHosts = new BlockedHosts();
+    translators.forEach(translator -> routes.addAll(translator.routes(taken, blockedHosts)));
+    routes.replaceAll(blockedHosts::applyTo);
+    routes.addAll(otherPortRoutes(routes));
     for (IngressTranslator translator : translators) {
-      List<IngressProblem> found = translator.problems();
+      List<IngressProblem> found = translator.problems(blockedHosts);
       if (!found.isEmpty()) {
         problems.put(translator.key(), found);
       }
@@ -66,6 +74,27 @@ public record IngressPlan(
     List<ObjectProblem> related = context.classes.problems(context.backends);
     namespaces.values().forEach(state -> related.addAll(state.passwordFiles.problems()));
     return new IngressPlan(routes, problems, related);
+  }
+
+  /**
+   * Returns routes that keep wider ones from serving a restricted path on the port where its own
+   * route is not served. They must come after the routes of all Ingresses.
+   */
+  private static List<RouteEntry> otherPortRoutes(List<RouteEntry> routes) {
+    return routes.stream()
+        .filter(route -> route.condition().ports() != Ports.BOTH && route.isRestricted())
+        .map(route ->
+            new RouteEntry(
+                route.origin(),
+                route.namespace(),
+                route.host(),
+                route
+                    .condition()
+                    .withPorts(
+                        route.condition().ports() == Ports.PLAIN ? Ports.SECURE : Ports.PLAIN),
+                OTHER_PORT,
+                RoutePolicy.NONE))
+        .toList();
   }
 
   /** Returns the problems of these Ingresses, and the related ones. */

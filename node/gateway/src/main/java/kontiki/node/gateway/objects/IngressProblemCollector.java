@@ -14,6 +14,7 @@ final class IngressProblemCollector {
 
   private final Map<Reason, Set<IngressProblem>> problems = new EnumMap<>(Reason.class);
   private boolean isBlocked;
+  private boolean blocksHosts;
 
   void add(Reason reason, String message) {
     Set<IngressProblem> known = problems.computeIfAbsent(reason, absent -> new LinkedHashSet<>());
@@ -26,6 +27,17 @@ final class IngressProblemCollector {
   void block(String cause) {
     isBlocked = true;
     add(Reason.BLOCKED, "All requests to this Ingress get 503: " + cause);
+  }
+
+  /** Makes the hosts of the Ingress reject every request, also those for other Ingresses. */
+  void blockHosts(String cause) {
+    isBlocked = true;
+    blocksHosts = true;
+    add(Reason.BLOCKED, "All requests to the hosts of this Ingress get 503: " + cause);
+  }
+
+  boolean blocksHosts() {
+    return blocksHosts;
   }
 
   /** Blocks without an event, while a dependency is still loading. */

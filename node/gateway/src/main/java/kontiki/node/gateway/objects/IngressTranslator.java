@@ -36,22 +36,30 @@ final class IngressTranslator {
   static final int MAX_PATHS = 1_000;
   static final int MAX_PATH_LENGTH = 2_048;
 
-  private static final RouteAction BLOCKED =
+  static final RouteAction BLOCKED =
       new RouteAction.Reject(503, "this route is blocked; the events of its Ingress say why");
   private static final Logger LOG = LoggerFactory.getLogger(IngressTranslator.class);
 
   /** Of the Ingresses that have the same path on the same host, the oldest gets the requests. */
-  record PathKey(HostPattern host, PathMatcher.Kind kind, String path) {
-    static PathKey of(HostPattern host, PathMatcher path) {
+  record PathKey(HostPattern host, PathMatcher.Kind kind, String path, RouteMatch.Ports ports) {
+    static PathKey of(HostPattern host, PathMatcher path, RouteMatch.Ports ports) {
       return new PathKey(
           host,
           path.kind() == PathMatcher.Kind.START ? PathMatcher.Kind.PREFIX : path.kind(),
-          path.text());
+          path.text(),
+          ports);
     }
   }
 
   /** A path of a rule, or with an empty {@code path} a default backend. */
   record Entry(HostPattern host, String path, String type, IngressBackend backend) {
+    static final String ACME_CHALLENGE = "/.well-known/acme-challenge";
+
+    /** A CA cannot sign in, so ingress-nginx exempts such a rule from authentication. */
+    boolean isAcmeChallenge() {
+      return (path + "/").startsWith(ACME_CHALLENGE + "/") && !path.contains("|");
+    }
+
     boolean isLiteral() {
       return type.equals("Exact") || type.equals("Prefix");
     }
@@ -97,7 +105,16 @@ final class IngressTranslator {
   }
 
   /** Call this after all Ingresses have built their routes. */
-  List<IngressProblem> problems() {
+  List<IngressProblem> problems(BlockedHosts blockedHosts) {
+    for (HostPattern host : problems.blocksHosts() ? Set.<HostPattern>of() : hosts) {
+      blockedHosts
+          .cause(host, namespace)
+          .ifPresent(other ->
+              problems.add(
+                  Reason.BLOCKED,
+                  "All requests to the host %s get 503: the Ingress %s has a restriction for the whole host that cannot be applied. Its events say which"
+                      .formatted(host, other)));
+    }
     if (canary != null) {
       entries.forEach(canary::reportIfUnused);
     }
@@ -112,9 +129,12 @@ final class IngressTranslator {
       if (!isWithinLimits()) {
         return;
       }
+      List<String> refusals = context.classes().refusals(ingress);
+      refusals.forEach(problems::block);
       if (isCanary) {
+        UnsupportedAnnotations.reportOfCanary(allAnnotations, problems);
         CanaryIngress read = new CanaryIngress(namespace, annotations, shared, problems);
-        for (Entry entry : entries) {
+        for (Entry entry : refusals.isEmpty() ? entries : List.<Entry>of()) {
           canaries
               .computeIfAbsent(CanaryIngress.Slot.of(entry), _ -> new ArrayList<>())
               .add(new CanaryIngress.Offer(read, backend(entry.backend)));
@@ -209,7 +229,7 @@ final class IngressTranslator {
     IngressAnnotationSettings read =
         new IngressAnnotationSettings(key(), matchers.isNginx(), annotations, access, problems);
     if (hosts.size() * read.locations().size() > MAX_PATHS) {
-      problems.block(
+      problems.blockHosts(
           "the locations of its server-snippet, times its hosts, are more than " + MAX_PATHS);
     }
     entries.stream()
@@ -221,7 +241,18 @@ final class IngressTranslator {
   /**
    * @param taken the Ingress that owns each path so far
    */
-  List<RouteEntry> routes(Map<PathKey, String> taken) {
+  List<RouteEntry> routes(Map<PathKey, String> taken, BlockedHosts blockedHosts) {
+    List<RouteEntry> routes = new ArrayList<>(ownRoutes(taken));
+    for (HostPattern host : problems.blocksHosts() ? hosts : Set.<HostPattern>of()) {
+      blockedHosts.add(host, namespace, key());
+      if (!host.equals(HostPattern.EVERY)) {
+        routes.add(blocked(host, PathMatcher.ALL));
+      }
+    }
+    return routes;
+  }
+
+  private List<RouteEntry> ownRoutes(Map<PathKey, String> taken) {
     if (isCanary) {
       return List.of();
     }
@@ -253,6 +284,9 @@ final class IngressTranslator {
     List<PathMatcher> locations = read.locations().stream().map(matchers::location).toList();
     List<RouteEntry> routes = new ArrayList<>();
     if (problems.isBlocked()) {
+      if (hosts.size() * locations.size() <= MAX_PATHS) {
+        hosts.forEach(host -> locations.forEach(path -> routes.add(blocked(host, path))));
+      }
       for (int i = 0; i < paths.size(); i++) {
         Entry entry = entries.get(i);
         routes.add(blocked(entry.host, matchers.blockedPath(entry, paths.get(i))));
@@ -271,12 +305,14 @@ final class IngressTranslator {
     read.appRoot()
         .ifPresent(action ->
             hosts.forEach(host ->
-                routes.add(route(host, PathMatcher.exact("/"), action, policy(read, host)))));
+                routes.add(route(host, PathMatcher.exact("/"), action, policy(read, host, true)))));
     for (int i = 0; i < paths.size(); i++) {
       Entry entry = entries.get(i);
       PathMatcher path = paths.get(i);
       boolean isOwner =
-          taken.computeIfAbsent(PathKey.of(entry.host, path), slot -> key()).equals(key());
+          taken
+              .computeIfAbsent(PathKey.of(entry.host, path, read.ports()), slot -> key())
+              .equals(key());
       if (!isOwner) {
         problems.add(
             Reason.PATH_CONFLICT,
@@ -288,7 +324,7 @@ final class IngressTranslator {
               .orElseGet(() ->
                   read.forward(
                       entry.path, path.expression().isPresent(), backends(entry, read, isOwner)));
-      RoutePolicy policy = policy(read, entry.host);
+      RoutePolicy policy = policy(read, entry.host, !entry.isAcmeChallenge());
       routes.add(route(entry.host, path, action, policy));
       if (!policy.access().equals(RouteAccessRestrictions.OPEN)) {
         matchers
@@ -314,17 +350,23 @@ final class IngressTranslator {
             .orElseGet(() -> List.of(new RouteAction.WeightedBackend(1, main)));
   }
 
-  private RoutePolicy policy(IngressAnnotationSettings read, HostPattern host) {
+  private RoutePolicy policy(
+      IngressAnnotationSettings read, HostPattern host, boolean authenticates) {
     return read.policy(
         shared.tlsHosts.contains(host)
             || host.covering().stream()
                 .anyMatch(
-                    wider -> !wider.equals(HostPattern.EVERY) && shared.tlsHosts.contains(wider)));
+                    wider -> !wider.equals(HostPattern.EVERY) && shared.tlsHosts.contains(wider)),
+        authenticates);
   }
 
   private RouteEntry route(
       HostPattern host, PathMatcher path, RouteAction action, RoutePolicy policy) {
-    return new RouteEntry("Ingress " + key(), namespace, host, RouteMatch.of(path), action, policy);
+    // A route for all paths blocks its host on both ports.
+    RouteMatch.Ports ports =
+        settings == null || path.equals(PathMatcher.ALL) ? RouteMatch.Ports.BOTH : settings.ports();
+    return new RouteEntry(
+        "Ingress " + key(), namespace, host, RouteMatch.of(path).withPorts(ports), action, policy);
   }
 
   private RouteBackend backend(IngressBackend named) {

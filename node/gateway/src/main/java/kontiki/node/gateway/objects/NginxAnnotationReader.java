@@ -38,6 +38,11 @@ final class NginxAnnotationReader {
     return read(name, parser, problems::block);
   }
 
+  /** Reads a value that affects whole hosts. If it is invalid, they are blocked. */
+  <T> Optional<T> strictForHosts(String name, Function<String, T> parser) {
+    return read(name, parser, problems::blockHosts);
+  }
+
   /** Reads a tuning value. If it is invalid, the default applies. */
   <T> Optional<T> lenient(String name, Function<String, T> parser) {
     return read(
@@ -68,12 +73,12 @@ final class NginxAnnotationReader {
 
   /** Reads a tuning value that is a whole number. */
   Optional<Integer> count(String name) {
-    return lenient(
-        name,
-        text -> {
-          require(text.matches("[0-9]{1,9}"), "it must be a whole number");
-          return Integer.parseInt(text);
-        });
+    return lenient(name, NginxAnnotationReader::wholeNumber);
+  }
+
+  static int wholeNumber(String text) {
+    require(text.matches("[0-9]{1,9}"), "it must be a whole number");
+    return Integer.parseInt(text);
   }
 
   /**
@@ -117,6 +122,10 @@ final class NginxAnnotationReader {
 
   static boolean bool(String text) {
     return List.of("true", "t", "1").contains(oneOf(text, "true", "false", "t", "f", "1", "0"));
+  }
+
+  static boolean isFalse(String text) {
+    return text.strip().matches("(?i)false|f|0");
   }
 
   /** Returns the choice that matches, ignoring case, in its canonical spelling. */

@@ -56,7 +56,9 @@ record NginxSnippet(
   record Location(String modifier, String path, RouteAction action) {}
 
   static NginxSnippet read(NginxAnnotationReader annotations, Scope scope) {
-    return annotations.strict(scope.annotation, text -> parse(text, scope)).orElse(NONE);
+    return scope == Scope.SERVER
+        ? annotations.strictForHosts(scope.annotation, text -> parse(text, scope)).orElse(NONE)
+        : annotations.strict(scope.annotation, text -> parse(text, scope)).orElse(NONE);
   }
 
   static NginxSnippet parse(String text, Scope scope) {

@@ -29,7 +29,8 @@ public record RouteEntry(
     this(origin, host, condition, action, RoutePolicy.NONE);
   }
 
-  boolean isRestricted() {
+  /** Returns whether the route refuses some or all clients. */
+  public boolean isRestricted() {
     return action instanceof RouteAction.Reject
         || !policy.access().equals(RouteAccessRestrictions.OPEN);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
 import kontiki.node.gateway.route.HttpModifiers.Operation;
@@ -13,6 +14,7 @@ import kontiki.node.gateway.route.RouteTimeouts;
 import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RouteRuleReaderTest {
@@ -25,6 +27,44 @@ class RouteRuleReaderTest {
     cluster.gateway("default/g", HTTP);
     cluster.route("default/r", "default/g", "'rules': [{%s}, {%s}]".formatted(TO_WEB, rule));
     return cluster.translate();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"konghq.com/plugins", "nginx.ingress.kubernetes.io/whitelist-source-range"})
+  void annotationThatRestrictsAccessBlocksItsRouteOrGateway(String key) {
+    var gateway = cluster.gateway("default/g", HTTP).getMetadata();
+    var route =
+        cluster.route("default/r", "default/g", "'rules': [{" + TO_WEB + "}]").getMetadata();
+    route.setAnnotations(Map.of(key, "x"));
+    assertThat(cluster.translate().get("a", "/")).isEqualTo("500");
+    assertThat(cluster.translate().route("default/r")).contains(key);
+    route.setAnnotations(Map.of(key, "x", "kontiki.io/ignore-restrictions", key));
+    assertThat(cluster.translate().get("a", "/")).isEqualTo("default/web:80");
+    gateway.setAnnotations(Map.of(key, "x"));
+    assertThat(cluster.translate().get("a", "/")).isEqualTo("404");
+    assertThat(cluster.translate().gateway("default/g")).contains(key);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "load-balancer-source-ranges, 10.0.0.0/8, 404",
+    "aws-load-balancer-internal, true, 404",
+    "aws-load-balancer-scheme, internal, 404",
+    "aws-load-balancer-scheme, internet-facing, default/web:80",
+    "aws-load-balancer-name, web, default/web:80"
+  })
+  void restrictedLoadBalancerBlocksItsGateway(String name, String value, String outcome) {
+    String key = "service.beta.kubernetes.io/" + name;
+    var gateway =
+        cluster.gateway(
+            "default/g",
+            HTTP,
+            "'infrastructure': {'annotations': {'%s': '%s'}}".formatted(key, value));
+    cluster.route("default/r", "default/g", "'rules': [{" + TO_WEB + "}]");
+    assertThat(cluster.translate().get("a", "/")).isEqualTo(outcome);
+    gateway.getMetadata().setAnnotations(Map.of("kontiki.io/ignore-restrictions", key));
+    assertThat(cluster.translate().get("a", "/")).isEqualTo("default/web:80");
   }
 
   @ParameterizedTest

@@ -45,7 +45,7 @@ class AnnotationEventsTest {
         "nginx.org/websocket-services=web"
       })
   void reportsWhatIngressNginxIgnoresToo(String annotation) {
-    cluster.add(IngressClass.class, "/nginx", "'spec': {'controller': 'kontiki.io/gateway'}");
+    cluster.ingressClass("nginx");
     cluster.ingress("a/web", "h/*", annotation, "kubernetes.io/ingress.class=nginx");
     assertThat(cluster.get("http://h/")).isEqualTo("a/web /");
     assertThat(cluster.events("a/web"))
@@ -75,9 +75,8 @@ class AnnotationEventsTest {
 
   @Test
   void reportsProblemsOnTheClassOrSecretThatHasThem() {
-    String ours = "'spec': {'controller': 'kontiki.io/gateway'}";
-    cluster.add(IngressClass.class, "/good", ours, "auth-type=basic", "auth-secret=users");
-    cluster.add(IngressClass.class, "/bad", ours, "proxy-body-size=large");
+    cluster.ingressClass("good", "auth-type=basic", "auth-secret=users");
+    cluster.ingressClass("bad", "proxy-body-size=large");
     cluster.add(
         IngressClass.class,
         "/old",

@@ -89,7 +89,7 @@ class IngressAnnotationsTest {
 
   @Test
   void classSetsSslRedirectDefault() {
-    cluster.add(IngressClass.class, "/nginx", "'spec': {'controller': 'kontiki.io/gateway'}");
+    cluster.ingressClass("nginx");
     withTls("plain");
     withTls("asked", "ssl-redirect=true");
     withTls("nginx", "kubernetes.io/ingress.class=nginx");
@@ -118,6 +118,7 @@ class IngressAnnotationsTest {
             IngressClass.class,
             "/old",
             "'spec': {'controller': 'k8s.io/ingress-nginx'}",
+            "kontiki.io/ignore-restrictions=separate-address",
             "denylist-source-range=10.0.0.0/8");
     assertThat(cluster.events("a/web")).contains("kontiki.io/serve=true");
     assertThat(cluster.get("http://h/app")).isEqualTo("404");
@@ -181,9 +182,6 @@ class IngressAnnotationsTest {
   @ValueSource(
       strings = {
         "configuration-snippet=deny all;",
-        "server-snippet=x",
-        "auth-tls-secret=a/ca",
-        "auth-tls-verify-client=on",
         "satisfy=any",
         "enable-modsecurity=true",
         "enable-global-auth=true",
@@ -214,7 +212,6 @@ class IngressAnnotationsTest {
         "ingress.kubernetes.io/auth-type=basic",
         "kubernetes.io/ingress.allow-http=false",
         "traefik.ingress.kubernetes.io/router.middlewares=a",
-        "traefik.ingress.kubernetes.io/router.tls.options=a",
         "haproxy.org/allow-list=10.0.0.1",
         "haproxy-ingress.github.io/oauth=x",
         "konghq.com/plugins=key",
@@ -239,7 +236,6 @@ class IngressAnnotationsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "limit-rps=many",
         "proxy-buffer-size=large",
         "proxy-next-upstream=off",
         "custom-http-errors=404",
@@ -247,7 +243,7 @@ class IngressAnnotationsTest {
         "proxy-read-timeout=1h",
         "x-forwarded-prefix=/a\nb",
         "haproxy.org/cors-allow-origin=*",
-        "traefik.ingress.kubernetes.io/router.entrypoints=web"
+        "traefik.ingress.kubernetes.io/router.priority=5"
       })
   void reportsOtherAnnotations(String annotation) {
     cluster.ingress(

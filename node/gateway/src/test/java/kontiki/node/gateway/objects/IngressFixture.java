@@ -1,5 +1,6 @@
 package kontiki.node.gateway.objects;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
@@ -60,6 +61,21 @@ public final class IngressFixture {
     return object;
   }
 
+  /** Adds a further class of the gateway, which shares its address. */
+  public IngressClass ingressClass(String name, String... annotations) {
+    IngressClass added =
+        add(
+            IngressClass.class,
+            "/" + name,
+            "'spec': {'controller': 'kontiki.io/gateway'}",
+            annotations);
+    added
+        .getMetadata()
+        .getAnnotations()
+        .put(IgnoredRestrictions.ANNOTATION, IgnoredRestrictions.SEPARATE_ADDRESS);
+    return added;
+  }
+
   /** Adds a Service with port 80 and one endpoint. */
   IngressFixture service(String key, String address, String... annotations) {
     add(Service.class, key, "'spec': {'ports': [{'port': 80}]}", annotations);
@@ -115,8 +131,11 @@ public final class IngressFixture {
     return objects.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
+  /** ConfigMaps are checked only once the test has added one. */
   public IngressClasses classes() {
-    return IngressClasses.of(of(IngressClass.class));
+    return of(ConfigMap.class).isEmpty()
+        ? IngressClasses.of(of(IngressClass.class))
+        : IngressClasses.of(of(IngressClass.class), NginxConfigMaps.of(of(ConfigMap.class)));
   }
 
   HostnameNamespaceOwners owners() {

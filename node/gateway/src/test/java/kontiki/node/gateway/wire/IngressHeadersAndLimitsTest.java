@@ -2,7 +2,6 @@ package kontiki.node.gateway.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -108,7 +107,7 @@ class IngressHeadersAndLimitsTest {
 
   @Test
   void nginxClassKeepsThePasswordFromThePod() throws IOException {
-    cluster.add(IngressClass.class, "/nginx", "'spec': {'controller': 'kontiki.io/gateway'}");
+    cluster.ingressClass("nginx");
     cluster.secret("a/users", "auth", "a:{PLAIN}b");
     cluster.ingress("a/own", "h/own*", "auth-type=basic", "auth-secret=users");
     cluster

@@ -67,6 +67,13 @@ record MetadataSetting(
                         Stream.of(text.split(",", -1))
                             .allMatch(one -> one.strip().matches("[A-Z][A-Za-z]+"))),
                 flag("kontiki.io/serve", "IngressClass"),
+                annotation(
+                    "kontiki.io/ignore-restrictions",
+                    "Ingress IngressClass Service Gateway HTTPRoute GRPCRoute",
+                    "names of annotations or settings, separated by commas",
+                    text ->
+                        Stream.of(text.split(",", -1))
+                            .allMatch(one -> one.strip().matches("[\\w./-]+"))),
                 duration("backup.kontiki.io/max-pause"),
                 flag("federation.kontiki.io/keep", ""),
                 annotation(
