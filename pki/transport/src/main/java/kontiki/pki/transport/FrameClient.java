@@ -73,6 +73,7 @@ public final class FrameClient implements AutoCloseable {
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
+            tls.peers().watch(channel, () -> {});
             SslHandler sslHandler = tls.currentContext().newHandler(channel.alloc(), host, port);
             sslHandler.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
             var _ =

@@ -67,6 +67,7 @@ public final class FrameServer implements AutoCloseable {
           @Override
           protected void initChannel(Channel channel) {
             connections.add(channel);
+            tls.peers().watch(channel, () -> {});
             SslHandler sslHandler = tls.currentContext().newHandler(channel.alloc());
             sslHandler.setHandshakeTimeoutMillis(TransportLimits.DEFAULT.handshake().toMillis());
             channel.pipeline().addLast(new LingeringClose());

@@ -55,6 +55,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   private @Nullable ChannelHandlerContext context;
   private @Nullable ConnectionWriteQueue queue;
   private boolean closing;
+  private boolean refusesNewRequests;
   private final TransportLimits limits;
   private @Nullable Future<?> readTimer;
 
@@ -195,7 +196,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     current = null;
     cancelReadTimer();
     exchange.onCompleted();
-    if (closing || !exchange.keepAlive()) {
+    if (closing || refusesNewRequests || !exchange.keepAlive()) {
       closing = true;
       var _ =
           context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -232,6 +233,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   /** Closes the connection after the current request. Called on the event loop. */
   void closeAfterCurrent() {
     closing = true;
+    if (current == null) {
+      closeNow();
+    }
+  }
+
+  /** Like {@link #closeAfterCurrent}, but the current request still gets its input. */
+  void refuseNewRequests() {
+    refusesNewRequests = true;
     if (current == null) {
       closeNow();
     }

@@ -46,11 +46,13 @@ final class ReloadingSslContext extends SslContext {
 
   private final TlsIdentity identity;
   private final ContextFactory factory;
+  private final PeerCertificateMonitor peers;
   private volatile Generation current;
 
   private ReloadingSslContext(TlsIdentity identity, ContextFactory factory) {
     this.identity = identity;
     this.factory = factory;
+    this.peers = new PeerCertificateMonitor(identity);
     this.current = create(identity.material());
   }
 
@@ -159,6 +161,11 @@ final class ReloadingSslContext extends SslContext {
         ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
         protocols);
+  }
+
+  /** Returns the monitor for the connections that use this context. */
+  PeerCertificateMonitor peers() {
+    return peers;
   }
 
   /** Returns the context for a new connection. */

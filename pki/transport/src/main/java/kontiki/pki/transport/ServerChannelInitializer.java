@@ -104,10 +104,24 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
   }
 
   private void addTls(Channel channel) {
-    SslHandler sslHandler =
-        Objects.requireNonNull(tls, "no identity").currentContext().newHandler(channel.alloc());
+    Objects.requireNonNull(tls, "no identity")
+        .peers()
+        .watch(channel, () -> refuseNewRequests(channel));
+    SslHandler sslHandler = tls.currentContext().newHandler(channel.alloc());
     sslHandler.setHandshakeTimeoutMillis(limits.handshake().toMillis());
     channel.pipeline().addLast(sslHandler, new AlpnHandler(sslHandler));
+  }
+
+  /** Lets the requests in progress continue for any length of time. Called on the event loop. */
+  private static void refuseNewRequests(Channel channel) {
+    Http1Connection http1 = channel.pipeline().get(Http1Connection.class);
+    if (http1 != null) {
+      http1.refuseNewRequests();
+    }
+    Http2ServerConnection http2 = channel.pipeline().get(Http2ServerConnection.class);
+    if (http2 != null) {
+      http2.refuseNewStreams();
+    }
   }
 
   /**
@@ -201,7 +215,8 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
     return new IdleStateHandler(readMillis, 0, allMillis, TimeUnit.MILLISECONDS);
   }
 
-  private static List<X509Certificate> certificates(SSLSession session) {
+  /** Returns the peer's chain; empty if it has none. */
+  static List<X509Certificate> certificates(SSLSession session) {
     try {
       List<X509Certificate> chain = new ArrayList<>();
       for (Certificate certificate : session.getPeerCertificates()) {

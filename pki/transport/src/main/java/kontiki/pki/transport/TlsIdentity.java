@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -50,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * files (a partial rotation, a corrupt file) and certificates that cannot serve are rejected with a
  * warning, and the last good version stays in use. Open connections continue; new ones use the new
  * files and do not resume old sessions. A CRL file next to a CA bundle ({@link Revocations}) is
- * reloaded too.
+ * reloaded too, even while the certificate is rejected.
  *
  * <p>Thread-safe. A handshake sees one generation from start to end.
  */
@@ -324,7 +326,33 @@ public final class TlsIdentity {
       String reason = e instanceof IOException io ? errorMessage(io) : e.getMessage();
       reloadFailure = "cannot reload a certificate or CA, so the previous one is in use: " + reason;
       log().warn("cannot reload the TLS identity, keeping the current one: reason=\"{}\"", reason);
+      reloadRevocations();
       return false;
+    }
+  }
+
+  /** Applies new CRLs even though another file is unusable. It readmits no peer. */
+  private void reloadRevocations() {
+    if (!(source instanceof Source.FromFiles files) || files.trust == null) {
+      return;
+    }
+    TlsMaterial old = current;
+    Set<X509CRL> crls = new LinkedHashSet<>(old.admission().crls());
+    try {
+      List<X509CRL> bundleCrls = TrustBundles.read(files.bundles(), TrustBundles.NONE).crls();
+      if (crls.addAll(loadAdmissionCheck(files.admission, bundleCrls).crls())) {
+        var check =
+            new PeerCertificateCheck(
+                List.copyOf(crls), files.admission.commonNames(), files.admission.hostnames());
+        current =
+            TlsMaterial.of(old.generation() + 1, old.chain(), old.key(), old.anchors(), check);
+        trusted =
+            new TrustBundles(
+                trusted.anchors(),
+                Stream.concat(trusted.crls().stream(), bundleCrls.stream()).toList());
+      }
+    } catch (IOException | PkiException unusable) {
+      log().debug("the CRLs are unusable too: reason=\"{}\"", unusable.getMessage());
     }
   }
 
@@ -405,7 +433,7 @@ public final class TlsIdentity {
     trusted = bundles;
     return source instanceof Source.FromFiles files && files.trust == null
         ? new TlsMaterial(
-            generation, chain, key, List.of(), InsecureTrustManager.includingClients())
+            generation, chain, key, List.of(), admission, InsecureTrustManager.includingClients())
         : TlsMaterial.of(generation, chain, key, List.copyOf(anchors), admission);
   }
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The standard server: HTTP/1.1, HTTP/2 and gRPC on every port, over TLS except on {@link
  * Builder#listenPlain} addresses. Certificates and CAs are reloaded from their files without
- * closing connections.
+ * closing connections, except those of revoked clients ({@link PeerCertificateMonitor}).
  *
  * <p>Thread-safe. HTTP handlers run on one virtual thread per request. gRPC methods run on virtual
  * threads or the configured executor, with the events of a call delivered one at a time and in

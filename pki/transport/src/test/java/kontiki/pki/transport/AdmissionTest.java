@@ -47,7 +47,7 @@ class AdmissionTest {
       assertThat(call(server, pki.admin())).isEqualTo("hello");
       crlGenerator.revoke("admin");
       crlGenerator.write(lists);
-      assertThat(identity.reload()).isTrue();
+      identity.reload();
       assertThatThrownBy(() -> call(server, pki.admin()))
           .isInstanceOf(StatusRuntimeException.class);
       assertThat(call(server, pki.identity(SET, "scheduler"))).isEqualTo("hello");

@@ -151,7 +151,9 @@ class UnusableCertificateTest {
       assertThat(identity.reload()).isTrue();
       for (String type : List.of("ed25519", "P-521", "rsa:2048", "P-384")) {
         install(ca.issue(type));
-        assertThat(identity.reload()).as(type).isTrue();
+        // The server may have reloaded already, to check its open connections.
+        identity.reload();
+        assertThat(identity.certificateChain()).isEqualTo(Pem.certificates(installed.chain()));
         assertThat(getWithBoringSsl(installed.trusting(ca), uri("localhost", server)))
             .isEqualTo("ok");
       }

@@ -305,6 +305,17 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
     closeNow(ctx);
   }
 
+  /** Sends GOAWAY, and sets no time limit for the open streams. Called on the event loop. */
+  public void refuseNewStreams() {
+    ChannelHandlerContext ctx = context();
+    int last = connection().remote().lastStreamCreated();
+    if (!connection().goAwaySent()) {
+      var _ =
+          goAway(ctx, last, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
+      ctx.flush();
+    }
+  }
+
   /** Closes without waiting for streams, and notifies each of them. Called on the event loop. */
   public void closeNow(ChannelHandlerContext ctx) {
     // Close through the context to bypass this handler's graceful close, which waits.

@@ -36,6 +36,7 @@ public record TlsMaterial(
     List<X509Certificate> chain,
     @Nullable PrivateKey key,
     List<X509Certificate> anchors,
+    PeerCertificateCheck admission,
     X509ExtendedTrustManager trust) {
 
   public static TlsMaterial of(
@@ -51,11 +52,12 @@ public record TlsMaterial(
         chain,
         key,
         anchors,
+        admission,
         isForeign ? foreignTrustManager(anchors) : trustManager(anchors, admission));
   }
 
   public TlsMaterial withTrust(X509ExtendedTrustManager other) {
-    return new TlsMaterial(generation, chain, key, anchors, other);
+    return new TlsMaterial(generation, chain, key, anchors, admission, other);
   }
 
   /** Creates a JDK context that always uses this generation. */
