@@ -1,5 +1,6 @@
 package kontiki.e2e;
 
+import static kontiki.e2e.fixture.Poll.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -17,11 +18,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Every CA is rotated on three control planes and a worker, under load. Then hosts lose power
- * during a rotation.
+ * during a rotation. A certificate is revoked on all hosts.
  */
 @Tag("long")
 class MultiHostCaRotationTest {
   private static final String ROTATED = "the old CA is no longer trusted";
+  private static final String PKI = Host.DATA_DIR + "/pki/";
 
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 
@@ -33,6 +35,7 @@ class MultiHostCaRotationTest {
     List<Host> all = List.of(hosts.alpha, hosts.beta, hosts.gamma, hosts.delta);
     hosts.start();
     List<Map<String, String>> pids = all.stream().map(Cluster::componentPids).toList();
+    revokeOnAnotherHost(hosts);
     var clients = new CaRotationClients(testbed, cluster, hosts.alpha);
     clients.rotateEveryCa();
     clients.assertUndisturbedAndStop();
@@ -42,8 +45,10 @@ class MultiHostCaRotationTest {
     DetachedCommand rotation = beginRotation(hosts.alpha, "store-peer");
     hosts.gamma.powerOff();
     rotation.awaitOutput(60, "waiting for .*node gamma");
+    hosts.alpha.kontiki("pki revoke node --serial a1").fails("do not have the revocation.*: gamma");
     cluster.powerOn(hosts.gamma);
     rotation.awaitOutput(120, ROTATED);
+    within(10, () -> hosts.gamma.kontiki("pki inspect " + PKI + "node/ca.crl").succeeds("a1 on "));
 
     testbed.step("a rotation resumes after its own host lost power");
     beginRotation(hosts.beta, "store-client");
@@ -62,6 +67,30 @@ class MultiHostCaRotationTest {
     cluster
         .kubectl("get --raw /metrics")
         .succeeds("end_timestamp_seconds.machine=\"delta\",name=\"delta\",set=\"apiserver-node\"");
+  }
+
+  private void revokeOnAnotherHost(HighAvailabilityCluster hosts) {
+    testbed.step("a revocation closes a stream of a certificate from another control plane");
+    String file = "/var/lib/eve.kubeconfig";
+    hosts
+        .beta
+        .kontiki("pki issue apiserver eve --group system:masters --kubeconfig", file)
+        .succeeds();
+    String watch = " --kubeconfig " + file + " get --raw /api/v1/namespaces?watch=1";
+    var stream =
+        new DetachedCommand(
+            hosts.beta, "eve", "sh", "-c", hosts.beta.kubectlCommand().getFirst() + watch);
+    stream.awaitOutput(30, "kube-system");
+    within(
+        30,
+        () ->
+            hosts
+                .cluster
+                .kubectl("get configmap -n kube-system kontiki-issued-apiserver -o yaml")
+                .succeeds("\\beve$"));
+    hosts.alpha.kontiki("pki revoke apiserver/eve").succeeds("revoked eve");
+    stream.awaitExit(10);
+    hosts.delta.kontiki("pki inspect " + PKI + "apiserver/ca.crl").succeeds("entries: 1");
   }
 
   /** Returns once the host trusts both CAs. */

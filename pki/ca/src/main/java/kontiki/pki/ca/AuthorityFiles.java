@@ -7,10 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -147,33 +145,38 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         directory,
         () -> {
           CrlStore crlStore = new CrlStore(directory);
-          List<X509CRL> before = crlStore.crls(set);
-          writeTo(directory);
-          agree(directory);
-          List<X509Certificate> trusted = new CaStore(directory).bundle(set);
-          Set<BigInteger> lost =
-              serials(
-                  before.stream()
-                      .filter(
-                          crl -> trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
-                      .toList());
-          lost.removeAll(serials(crlStore.crls(set)));
-          if (!lost.isEmpty() && Files.exists(directory.caKey(set))) {
-            crlStore.revoke(set, lost, now);
+          List<X509CRL> ahead = crlsWithMoreEntries(crlStore.crls(set));
+          if (ahead.isEmpty() || !texts.containsKey(KEY)) {
+            writeTo(directory);
+            agree(directory);
+            return set;
           }
+          // Both CRLs are written first, so that neither a reader nor a crash finds an entry
+          // missing.
+          Map<String, String> both = new TreeMap<>(texts);
+          both.put(CRL, CrlStore.encode(ahead) + texts.getOrDefault(CRL, ""));
+          new AuthorityFiles(set, both).writeTo(directory);
+          crlStore.revoke(set, CrlStore.serials(ahead), now);
+          agree(directory);
           return set;
         });
   }
 
-  private static Set<BigInteger> serials(List<X509CRL> crls) {
-    Set<BigInteger> serials = new HashSet<>();
-    for (X509CRL crl : crls) {
-      Set<? extends X509CRLEntry> revoked = crl.getRevokedCertificates();
-      if (revoked != null) {
-        revoked.forEach(one -> serials.add(one.getSerialNumber()));
-      }
-    }
-    return serials;
+  /** Returns the CRLs of CAs in this bundle that revoke a certificate which these files do not. */
+  private List<X509CRL> crlsWithMoreEntries(List<X509CRL> others) {
+    String origin = set.directory() + "/";
+    List<X509Certificate> trusted =
+        Pem.certificates(texts.getOrDefault(BUNDLE, ""), origin + BUNDLE);
+    String own = texts.get(CRL);
+    Set<BigInteger> revoked =
+        own == null
+            ? Set.of()
+            : CrlStore.serials(
+                Revocations.parse(own.getBytes(StandardCharsets.ISO_8859_1), origin + CRL));
+    return others.stream()
+        .filter(crl -> trusted.stream().anyMatch(ca -> Revocations.isSignedBy(crl, ca)))
+        .filter(crl -> !revoked.containsAll(CrlStore.serials(List.of(crl))))
+        .toList();
   }
 
   /**

@@ -2,10 +2,14 @@ package kontiki.pki.ca;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import kontiki.base.Internal;
 
-/** The Kubernetes cluster to which a PKI directory belongs, for commands that write kubeconfigs. */
+/**
+ * The Kubernetes cluster to which a PKI directory belongs, for commands that give access or take it
+ * away.
+ */
 @Internal
 public interface ClusterAccess {
   /** For directories that belong to no cluster. */
@@ -31,6 +35,25 @@ public interface ClusterAccess {
   default Optional<String> server(PkiDirectory directory) throws IOException {
     return Optional.empty();
   }
+
+  /**
+   * Returns the certificates of a set that the cluster's control planes have issued.
+   *
+   * @throws IOException if the cluster cannot be reached
+   */
+  default List<IssuedCertificate> issued(PkiDirectory directory, CertificateSet set)
+      throws IOException {
+    return List.of();
+  }
+
+  /**
+   * Waits until the cluster's components on all hosts enforce the set's CRL.
+   *
+   * @param byName whether {@link #issued} must also be complete afterwards
+   * @throws IOException if that is not certain; the message names the hosts
+   */
+  default void awaitRevocation(PkiDirectory directory, CertificateSet set, boolean byName)
+      throws IOException, InterruptedException {}
 
   /**
    * Creates a RoleBinding for the user, unless it exists, and returns its name.

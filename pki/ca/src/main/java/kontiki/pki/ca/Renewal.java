@@ -16,6 +16,7 @@ import java.util.Optional;
 import kontiki.base.files.FileErrors;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.CrlStore;
+import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.PkiVerifier;
@@ -180,6 +181,10 @@ public final class Renewal {
           LeafCertificateSpec plan = specOf(leaf, PkiFiles.certificate(file), file);
           Instant now = clock.instant();
           CertificateAuthority ca = new CaStore(directory).load(leaf.set, now);
+          if (LeafCertificateSpec.isUserCertificate(leaf.set, leaf.name)) {
+            // Copies of the kubeconfig stay valid, so it must be possible to revoke them.
+            new IssuedCertificateStore(directory).saveSigned(leaf.set, certificate(leaf), now);
+          }
           Duration chosen =
               validity.isPresent() ? validity.get() : directory.originalValidity(plan);
           return directory.issue(plan, keys, ca, chosen, now).getNotAfter().toInstant();

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import kontiki.pki.ca.internal.files.IssuedCertificateStore;
+import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.KeyUsages;
 
@@ -34,6 +36,29 @@ public final class RequestSigner {
    * @throws PkiException if the CA cannot be used, or a usage is unknown
    */
   public String sign(
+      CertificateRequest request, Collection<String> usages, Duration validity, Instant now) {
+    String signed = issue(request, usages, validity, now);
+    keepCopy(Pem.certificates(signed, "the new certificate").getFirst(), now);
+    return signed;
+  }
+
+  /** Lets {@code pki revoke} find the certificate by name, if the CA is in a PKI directory. */
+  private void keepCopy(X509Certificate signed, Instant now) {
+    Path file = certificate.toAbsolutePath().normalize();
+    for (CertificateSet set : CertificateSet.values()) {
+      if (file.endsWith(Path.of(set.directory(), "ca.crt"))) {
+        PkiDirectory directory = PkiDirectory.open(file.resolve("../..").normalize());
+        PkiDirectoryLock.withLock(
+            directory,
+            () -> {
+              new IssuedCertificateStore(directory).saveSigned(set, signed, now);
+              return signed;
+            });
+      }
+    }
+  }
+
+  private String issue(
       CertificateRequest request, Collection<String> usages, Duration validity, Instant now) {
     try {
       PrivateKey caKey = Pem.privateKey(key);

@@ -26,7 +26,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
    * the set's directory.
    */
   private static final Pattern LEAF =
-      Pattern.compile("(?!(next-)?ca\\.(crt|key)$)(issued/)?[^/.][^/]*\\.(crt|key)");
+      Pattern.compile("(?!(next-)?ca\\.(crt|key)$)((issued|signed)/)?[^/.][^/]*\\.(crt|key)");
 
   public SetCopy {
     texts = Map.copyOf(texts);

@@ -91,6 +91,14 @@ class BackupTest {
     run(words);
   }
 
+  /** No supervisor is running, so the command cannot confirm that other hosts have the CRL. */
+  private static void revoke(PkiDirectory pki, String user) {
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output, true);
+    Main.run(out, out, "pki", "revoke", "apiserver/" + user, "--dir=" + pki.root());
+    assertThat(output.toString()).contains("revoked " + user, "the cluster is not running");
+  }
+
   private static ComponentProcess apiServer(ClusterSpec spec, PkiDirectory pki) throws IOException {
     SecretEncryptionKeys.ensure(spec);
     return ComponentProcess.start(
@@ -120,7 +128,7 @@ class BackupTest {
   private void issueRevokeAndImport(PkiDirectory pki) throws IOException {
     pki(pki, "issue", "apiserver", "alice", "--out=" + directory);
     pki(pki, "issue", "apiserver", "eve", "--out=" + directory);
-    pki(pki, "revoke", "apiserver/eve");
+    revoke(pki, "eve");
     // Externally signed certificates must be valid for the new host too.
     ClusterPlan.Member both = new ClusterPlan.Member("m1", List.of("127.0.8.1", "127.0.8.2"));
     PkiDirectory.create(

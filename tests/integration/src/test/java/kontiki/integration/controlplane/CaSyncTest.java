@@ -1,6 +1,7 @@
 package kontiki.integration.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
@@ -12,6 +13,8 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.node.host.Main;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.maintenance.carotation.CaSyncLoop;
+import kontiki.node.setup.maintenance.carotation.ClusterRevocations;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ExternalTrafficSettings;
 import kontiki.node.setup.spec.NetworkSpec;
@@ -28,9 +32,14 @@ import kontiki.node.setup.supervisor.LocalCertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 import kontiki.pki.ca.AuthorityFiles;
+import kontiki.pki.ca.CaConsumers;
 import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.ClusterAccess;
 import kontiki.pki.ca.ClusterPlan;
+import kontiki.pki.ca.IssuedCertificate;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiCommand;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Renewal;
 import kontiki.pki.ca.Revocations;
@@ -40,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /**
  * Tests that changes made by {@code kontiki pki} on one control plane reach the others through a
@@ -184,7 +194,7 @@ class CaSyncTest {
     second.run("revoke", SET.directory(), "--serial", "b2");
     try (ApiClient api = cluster.admin()) {
       first.sync(api);
-      second.sync(api);
+      second.watch.syncOnce(api);
       first.sync(api);
     }
     assertThat(first.digest()).isEqualTo(second.digest());
@@ -192,6 +202,79 @@ class CaSyncTest {
       BigInteger number = new BigInteger(serial, 16);
       assertThat(first.revoked())
           .anyMatch(list -> list.getRevokedCertificate(number) != null, serial);
+    }
+  }
+
+  /** Runs {@code pki revoke} on the first control plane, while only the given hosts are up. */
+  private String revoke(ApiClient api, String target, int exitCode, ControlPlaneHost... up) {
+    var revocations = new ClusterRevocations(api, first.pki, SET, "first");
+    ClusterAccess access =
+        new ClusterAccess() {
+          @Override
+          public List<IssuedCertificate> issued(PkiDirectory pki, CertificateSet set)
+              throws IOException {
+            return revocations.issued();
+          }
+
+          @Override
+          public void awaitRevocation(PkiDirectory pki, CertificateSet set, boolean byName)
+              throws IOException, InterruptedException {
+            for (ControlPlaneHost host : up) {
+              host.sync(api);
+            }
+            revocations.await(byName, Duration.ZERO);
+          }
+        };
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output, true);
+    int code =
+        new CommandLine(new PkiCommand(CaConsumers.FILE_READERS, access))
+            .setOut(out)
+            .setErr(out)
+            .execute("revoke", SET.directory() + "/" + target, "--dir=" + first.pki.root());
+    assertThat(code).as(output.toString()).isEqualTo(exitCode);
+    return output.toString();
+  }
+
+  private X509Certificate issueOnSecond(String name, String folder) throws IOException {
+    Path out = directory.resolve(folder);
+    second.run("issue", SET.directory(), name, "--out=" + out);
+    return Pem.certificates(out.resolve(name + ".crt")).getFirst();
+  }
+
+  @Test
+  void revokesByNameWhatAnotherControlPlaneIssued(TestControlPlane cluster) throws Exception {
+    try (ApiClient api = cluster.admin()) {
+      X509Certificate published = issueOnSecond("eve", "a");
+      X509Certificate other = issueOnSecond("bob", "a");
+      second.sync(api);
+      X509Certificate unpublished = issueOnSecond("eve", "b");
+
+      assertThat(revoke(api, "eve", 1, first))
+          .containsPattern("do not have the revocation.*: second");
+      assertThat(Revocations.revoked(first.revoked(), published)).isPresent();
+
+      revoke(api, "eve", 0, first, second);
+      assertThat(Revocations.revoked(second.revoked(), published)).isPresent();
+      assertThat(Revocations.revoked(second.revoked(), unpublished)).isPresent();
+      assertThat(Revocations.revoked(second.revoked(), other)).isEmpty();
+    }
+  }
+
+  /** A control plane of an earlier release adopts CRLs, but does not publish what it issued. */
+  @Test
+  void namesAControlPlaneWhoseCertificatesAreUnknown(TestControlPlane cluster) throws Exception {
+    try (ApiClient api = cluster.admin()) {
+      var revocations = new ClusterRevocations(api, first.pki, SET, "first");
+      var label = Map.of("node-role.kubernetes.io/control-plane", "");
+      api.resource(Node.class).mergePatch("second", Map.of("metadata", Map.of("labels", label)));
+      revocations.await(true, Duration.ZERO);
+      var none = Map.of("kontiki.io/issued-published", "");
+      api.resource(Node.class)
+          .mergePatch("second", Map.of("metadata", Map.of("annotations", none)));
+      revocations.await(false, Duration.ZERO);
+      assertThatThrownBy(() -> revocations.await(true, Duration.ZERO))
+          .hasMessageMatching(".*have not published the certificates.*: second");
     }
   }
 }

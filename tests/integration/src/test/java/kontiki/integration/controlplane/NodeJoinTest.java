@@ -3,6 +3,7 @@ package kontiki.integration.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
@@ -40,6 +41,7 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.Watch;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -259,6 +261,12 @@ class NodeJoinTest {
         new LocalCertificateRenewer(plane.layout(), cluster.pki(), clock);
     try (ApiClient admin = cluster.admin()) {
       new CaSyncLoop(plane, cluster.pki(), keeper, clock).syncOnce(admin);
+    }
+    try (Watch<ConfigMap> changes =
+        node.resource(ConfigMap.class)
+            .inNamespace("kube-system")
+            .watch(ListOptions.fields("metadata.name=kontiki-authorities"))) {
+      assertThat(changes.next()).as("a node may watch for revocations").isNotNull();
     }
     new CaSyncLoop(spec, own, keeper, clock).syncOnce(node);
     for (CertificateSet set : sets) {

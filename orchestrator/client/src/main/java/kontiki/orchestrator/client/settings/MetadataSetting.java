@@ -33,7 +33,7 @@ record MetadataSetting(
   static final Set<String> STATE_KEYS =
       Set.of(
           """
-          kontiki.io/authorities kontiki.io/certificates kontiki.io/context
+          kontiki.io/authorities kontiki.io/certificates kontiki.io/context kontiki.io/issued-published
           kontiki.io/device-plugin-resources kontiki.io/doctor kontiki.io/metrics-targets
           kontiki.io/published-entries kontiki.io/selinux kontiki.io/upgrade kontiki.io/wireguard
           backup.kontiki.io/last-good-copy backup.kontiki.io/problem backup.kontiki.io/restoring

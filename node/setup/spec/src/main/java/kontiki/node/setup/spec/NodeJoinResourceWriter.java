@@ -159,6 +159,11 @@ public record NodeJoinResourceWriter(ApiClient api) {
     new NodeReadRoleReconciler(api).allow("configmaps", name);
   }
 
+  /** Allows all nodes to read and watch one ConfigMap in kube-system. */
+  public void allowNodesToWatchConfigMap(String name) {
+    new NodeReadRoleReconciler(api).allow("configmaps", name, List.of("get", "list", "watch"));
+  }
+
   /** Allows all nodes to read one Secret in kube-system, which need not exist yet. */
   public void allowNodesToReadSecret(String name) {
     new NodeReadRoleReconciler(api).allow("secrets", name);

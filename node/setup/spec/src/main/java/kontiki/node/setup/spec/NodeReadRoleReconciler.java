@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleRef;
 import io.fabric8.kubernetes.api.model.rbac.Subject;
 import io.fabric8.kubernetes.api.model.rbac.SubjectBuilder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiClient;
@@ -36,6 +37,10 @@ final class NodeReadRoleReconciler {
 
   /** Allows nodes to get the object of this resource and name. */
   void allow(String resource, String name) {
+    allow(resource, name, List.of("get"));
+  }
+
+  void allow(String resource, String name, List<String> verbs) {
     String role = "kontiki:" + name;
     reconcileRole(
         role,
@@ -43,7 +48,7 @@ final class NodeReadRoleReconciler {
             .withApiGroups("")
             .withResources(resource)
             .withResourceNames(name)
-            .withVerbs("get")
+            .withVerbs(verbs)
             .build());
     reconcileBinding(role);
   }

@@ -3,27 +3,34 @@ package kontiki.pki.ca.internal.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Certificates;
+import kontiki.pki.ca.ClusterAccess;
+import kontiki.pki.ca.IssuedCertificate;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Renewal;
+import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.CertificateNames;
 import kontiki.pki.ca.internal.files.CrlStore;
-import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
-import kontiki.pki.ca.internal.x509.SubjectIdentity;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,15 +46,17 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Revoke certificates by adding them to their CA's revocation list, SET/ca.crl.",
-      "Servers that read the CRL next to the CA reject new connections within a second; open"
-          + " connections continue. On other hosts, copy the CRL next to the CA bundle.",
+      "Servers that read the CRL next to the CA reject the certificates and close their open"
+          + " connections within three seconds. In a cluster, the command waits for all hosts, and"
+          + " fails with the names of those that do not have the CRL after 30 seconds. Otherwise,"
+          + " copy the CRL next to each copy of the CA bundle.",
       "A certificate that the cluster itself uses is renewed first, so the cluster keeps running."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # all certificates that 'kontiki pki issue' issued to alice",
+      "  # all of alice's certificates, from 'kontiki pki issue' or a CSR on any control plane",
       "  kontiki pki revoke apiserver/alice",
-      "  # a certificate file, such as one from a CSR approved with kubectl",
+      "  # a certificate file",
       "  kontiki pki revoke eve.crt",
       "  # by the serial number that 'kontiki pki inspect' or a log shows",
       "  kontiki pki revoke apiserver --serial 8f2c41d09b7e6a35"
@@ -56,13 +65,18 @@ public final class PkiRevokeCommand implements Callable<Integer> {
   /** The time within which running components reload a renewed certificate. */
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(2);
 
+  /** A user with an automatically approved CSR can get a new certificate during each search. */
+  private static final int MAX_SEARCHES = 5;
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Parameters(
       paramLabel = "SET/NAME|FILE|SET",
       arity = "1..*",
-      description = "A name from 'kontiki pki list', a certificate file, or a set with --serial.")
+      description =
+          "A user's name or a name from 'kontiki pki list', a certificate file, or a set with"
+              + " --serial.")
   private List<String> arguments = List.of();
 
   @Option(
@@ -71,35 +85,57 @@ public final class PkiRevokeCommand implements Callable<Integer> {
       description = "Serial number of a certificate in the set.")
   private @Nullable String serial;
 
-  /** A certificate to revoke. */
-  private record Target(CertificateSet set, BigInteger serial, String name) {
-    static Target of(CertificateSet set, X509Certificate certificate) {
-      return new Target(
-          set, certificate.getSerialNumber(), SubjectIdentity.of(certificate).toString());
+  /**
+   * A certificate to revoke.
+   *
+   * @param issuer empty if it is unknown
+   */
+  private record Target(CertificateSet set, BigInteger serial, String name, String issuer) {
+    static Target of(CertificateSet set, IssuedCertificate certificate) {
+      return new Target(set, certificate.serial(), certificate.name(), certificate.issuer());
     }
   }
 
+  /** The users whose certificates are searched on all control planes. */
+  private final Set<Renewal.Leaf> users = new LinkedHashSet<>();
+
+  /** The reasons why a certificate may still be accepted somewhere. */
+  private final Set<String> problems = new LinkedHashSet<>();
+
+  private final Set<String> warnings = new LinkedHashSet<>();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Instant now = InstantSource.system().instant();
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
-    List<Target> targets = new ArrayList<>();
-    List<Renewal.Leaf> clusterLeaves = new ArrayList<>();
+    Set<Target> targets = new LinkedHashSet<>();
     if (serial != null) {
       targets.add(targetBySerial(serial));
     } else {
       for (String argument : arguments) {
-        addTargets(argument, directory, now, targets, clusterLeaves);
+        targets.addAll(targets(argument, directory));
       }
     }
-    PrintWriter out = spec.commandLine().getOut();
-    renewFirst(clusterLeaves, directory, out);
-    CrlStore crlStore = new CrlStore(directory);
-    for (Target target : targets) {
-      crlStore.revoke(target.set, List.of(target.serial), now);
-      out.printf(
-          "%s: revoked %s (serial %s)%n",
-          target.set.directory(), target.name, target.serial.toString(16));
+    renewFirst(targets, directory);
+    Set<Target> revoked = new HashSet<>();
+    for (int searches = 1; !targets.isEmpty(); searches++) {
+      revoke(targets, directory);
+      revoked.addAll(targets);
+      if (searches == MAX_SEARCHES) {
+        problems.add("new certificates are still being issued: stop the approval of their CSRs");
+      }
+      targets.clear();
+      // Each control plane that has the CRL has also published what it issued until then.
+      for (Renewal.Leaf user : users) {
+        if (searches < MAX_SEARCHES) {
+          targets.addAll(search(user, directory));
+        }
+      }
+      targets.removeAll(revoked);
+    }
+    if (!problems.isEmpty()) {
+      throw new PkiException(
+          "the revocation is incomplete: %s. Run the command again when that is fixed"
+              .formatted(String.join("; ", problems)));
     }
     return 0;
   }
@@ -111,58 +147,161 @@ public final class PkiRevokeCommand implements Callable<Integer> {
           spec.commandLine(),
           "--serial takes one hexadecimal number and one set: revoke apiserver --serial 8f2c");
     }
-    return new Target(set.get(), new BigInteger(serial, 16), "certificate");
+    return new Target(set.get(), new BigInteger(serial, 16), "certificate", "");
   }
 
-  /** Adds the certificates that an argument refers to, and records those the cluster uses. */
-  private void addTargets(
-      String argument,
-      PkiDirectory directory,
-      Instant now,
-      List<Target> targets,
-      List<Renewal.Leaf> clusterLeaves)
-      throws IOException {
-    int before = targets.size();
+  /** Returns the certificates that an argument refers to. */
+  private List<Target> targets(String argument, PkiDirectory directory) throws IOException {
     Optional<Renewal.Leaf> leaf = CertificateNames.parseLeaf(argument);
-    if (leaf.isPresent()) {
-      CertificateSet set = leaf.get().set();
-      String name = leaf.get().name();
-      Path file = directory.certificate(set, name);
-      if (Files.exists(file) && !name.equals("ca")) {
-        targets.add(Target.of(set, PkiFiles.certificate(file)));
-        clusterLeaves.add(leaf.get());
-      }
-      new IssuedCertificateStore(directory)
-          .unexpired(set, now).stream()
-              .filter(issued -> SubjectIdentity.of(issued).name().equals(name))
-              .forEach(issued -> targets.add(Target.of(set, issued)));
-    } else {
-      X509Certificate certificate = PkiFiles.certificate(Path.of(argument));
-      if (Certificates.isCa(certificate)) {
-        throw new PkiException(
-            argument + ": is a CA and cannot be revoked: remove it from the trust bundles instead");
-      }
-      TrustedCaSets.of(directory)
-          .signerOf(certificate)
-          .ifPresent(set -> targets.add(Target.of(set, certificate)));
-    }
-    if (targets.size() == before) {
+    List<Target> targets =
+        leaf.isPresent()
+            ? targetsByName(leaf.get(), directory)
+            : targetsByFile(argument, directory);
+    if (targets.isEmpty()) {
       throw new PkiException(
-          argument + ": not issued by any CA in " + dirOption.path() + ": see 'pki list'");
+          argument
+              + ": not issued by any CA in "
+              + dirOption.path()
+              + ": "
+              + (problems.isEmpty() ? "see 'pki list'" : String.join("; ", problems)));
     }
+    return targets;
   }
 
-  private static void renewFirst(
-      List<Renewal.Leaf> clusterLeaves, PkiDirectory directory, PrintWriter out)
-      throws InterruptedException {
-    Renewal renewal = new Renewal(directory, InstantSource.system());
-    for (Renewal.Leaf leaf : clusterLeaves) {
-      out.println(
-          leaf + ": replaced, valid until " + PkiCliFormats.formatTime(renewal.renew(leaf)));
+  private List<Target> targetsByName(Renewal.Leaf leaf, PkiDirectory directory) throws IOException {
+    List<Target> targets = new ArrayList<>(search(leaf, directory));
+    users.add(leaf);
+    for (Map.Entry<Renewal.Leaf, IssuedCertificate> own : inUse(leaf.set(), directory).entrySet()) {
+      boolean isAdmin = LeafCertificateSpec.isUserCertificate(leaf.set(), own.getKey().name());
+      Renewal.Leaf user = new Renewal.Leaf(leaf.set(), own.getValue().name());
+      if (own.getKey().equals(leaf)) {
+        targets.add(Target.of(leaf.set(), own.getValue()));
+        targets.addAll(isAdmin ? search(user, directory) : List.of());
+      }
+      if (isAdmin) {
+        // Control planes replace this certificate, and a later search would find the replacements.
+        users.remove(user);
+      }
     }
-    if (!clusterLeaves.isEmpty()) {
+    return targets;
+  }
+
+  private static List<Target> targetsByFile(String file, PkiDirectory directory)
+      throws IOException {
+    X509Certificate certificate = PkiFiles.certificate(Path.of(file));
+    if (Certificates.isCa(certificate)) {
+      throw new PkiException(
+          file + ": is a CA and cannot be revoked: remove it from the trust bundles instead");
+    }
+    return TrustedCaSets.of(directory).signerOf(certificate).stream()
+        .map(set -> Target.of(set, IssuedCertificate.of(certificate)))
+        .toList();
+  }
+
+  /**
+   * Returns the certificates of this host's components. A damaged one must not stop a revocation.
+   */
+  private Map<Renewal.Leaf, IssuedCertificate> inUse(CertificateSet set, PkiDirectory directory)
+      throws IOException {
+    Map<Renewal.Leaf, IssuedCertificate> all = new LinkedHashMap<>();
+    for (Renewal.Leaf leaf : new Renewal(directory, InstantSource.system()).all()) {
+      try {
+        if (leaf.set() == set) {
+          Path file = directory.certificate(set, leaf.name());
+          all.put(leaf, IssuedCertificate.of(PkiFiles.certificate(file)));
+        }
+      } catch (PkiException damaged) {
+        warnings.add("warning: " + damaged.getMessage());
+      }
+    }
+    return all;
+  }
+
+  /** Returns a user's certificates. An unreachable cluster does not stop their local revocation. */
+  private List<Target> search(Renewal.Leaf user, PkiDirectory directory) throws IOException {
+    List<IssuedCertificate> all =
+        new ArrayList<>(IssuedCertificate.read(directory, user.set(), Instant.now()));
+    try {
+      all.addAll(cluster().issued(directory, user.set()));
+    } catch (IOException unreachable) {
+      problems.add(String.valueOf(unreachable.getMessage()));
+    }
+    return all.stream()
+        .filter(one -> one.name().equals(user.name()))
+        .map(one -> Target.of(user.set(), one))
+        .toList();
+  }
+
+  private ClusterAccess cluster() {
+    return KubeconfigOptions.cluster(spec);
+  }
+
+  /** Replaces the targets that this host's components use. */
+  private void renewFirst(Set<Target> targets, PkiDirectory directory)
+      throws IOException, InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    Renewal renewal = new Renewal(directory, InstantSource.system());
+    boolean renewed = false;
+    for (CertificateSet set : sets(targets)) {
+      List<BigInteger> serials = serials(targets, set);
+      for (Map.Entry<Renewal.Leaf, IssuedCertificate> own : inUse(set, directory).entrySet()) {
+        if (serials.contains(own.getValue().serial())) {
+          String until = PkiCliFormats.formatTime(renewal.renew(own.getKey()));
+          out.println(own.getKey() + ": replaced, valid until " + until);
+          renewed = true;
+        }
+      }
+    }
+    warnings.forEach(out::println);
+    if (renewed) {
       out.flush();
       Thread.sleep(RELOAD_DELAY);
     }
+  }
+
+  private static List<CertificateSet> sets(Set<Target> targets) {
+    return targets.stream().map(Target::set).distinct().toList();
+  }
+
+  private static List<BigInteger> serials(Set<Target> targets, CertificateSet set) {
+    return targets.stream().filter(one -> one.set == set).map(Target::serial).toList();
+  }
+
+  /** Writes the CRLs, and waits until they are enforced. */
+  private void revoke(Set<Target> targets, PkiDirectory directory)
+      throws IOException, InterruptedException {
+    List<CertificateSet> sets = sets(targets);
+    for (CertificateSet set : sets) {
+      new CrlStore(directory).revoke(set, serials(targets, set), Instant.now());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    for (Target target : targets) {
+      String certificate = "%s (serial %s)".formatted(target.name, target.serial.toString(16));
+      if (isFromAnotherTrustedCa(target, directory)) {
+        problems.add(
+            "%s is from %s, whose key is not here: stop trusting that CA, as the last phase of a rotation does"
+                .formatted(certificate, target.issuer));
+      } else {
+        out.println(target.set.directory() + ": revoked " + certificate);
+      }
+    }
+    out.flush();
+    for (CertificateSet set : sets) {
+      try {
+        cluster().awaitRevocation(directory, set, users.stream().anyMatch(one -> one.set() == set));
+      } catch (IOException unconfirmed) {
+        problems.add(String.valueOf(unconfirmed.getMessage()));
+      }
+    }
+  }
+
+  /** A CRL applies only to certificates whose issuer has the name of the CRL's issuer. */
+  private static boolean isFromAnotherTrustedCa(Target target, PkiDirectory directory)
+      throws IOException {
+    CaStore cas = new CaStore(directory);
+    Predicate<X509Certificate> isIssuer =
+        ca -> ca.getSubjectX500Principal().getName().equals(target.issuer);
+    return cas.bundle(target.set).stream().anyMatch(isIssuer)
+        && cas.signer(target.set).filter(isIssuer).isEmpty();
   }
 }

@@ -5,12 +5,15 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
+import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
@@ -50,7 +53,8 @@ public final class CrlStore {
   }
 
   /**
-   * Adds serial numbers to the CRL of the set's CA. Existing entries keep their date.
+   * Adds serial numbers to the CRL of the set's CA. Existing entries keep their date. If the CA has
+   * several CRLs, they become one.
    *
    * @throws PkiException if the CA cannot sign on this host, or the current CRL cannot be parsed
    */
@@ -63,14 +67,17 @@ public final class CrlStore {
     CertificateAuthority ca = caStore.load(set, now);
     X509CRL current = null;
     List<X509CRL> all = new ArrayList<>();
+    List<BigInteger> added = new ArrayList<>(serials);
     for (X509CRL crl : crls(set)) {
-      if (Revocations.isSignedBy(crl, ca.certificate())) {
+      if (!Revocations.isSignedBy(crl, ca.certificate())) {
+        all.add(crl);
+      } else if (current == null) {
         current = crl;
       } else {
-        all.add(crl);
+        added.addAll(serials(List.of(crl)));
       }
     }
-    X509CRL next = ca.revoke(current, notYetRevoked(current, serials), now);
+    X509CRL next = ca.revoke(current, notYetRevoked(current, added), now);
     all.add(next);
     PkiFiles.writePublic(Revocations.crlFile(directory.caCertificate(set)), encode(all));
     return next;
@@ -84,8 +91,20 @@ public final class CrlStore {
         .toList();
   }
 
+  /** Returns the serial numbers that the CRLs list. */
+  public static Set<BigInteger> serials(List<X509CRL> crls) {
+    Set<BigInteger> serials = new TreeSet<>();
+    for (X509CRL crl : crls) {
+      Set<? extends X509CRLEntry> revoked = crl.getRevokedCertificates();
+      if (revoked != null) {
+        revoked.forEach(one -> serials.add(one.getSerialNumber()));
+      }
+    }
+    return serials;
+  }
+
   /** Encodes CRLs as PEM. */
-  static String encode(List<X509CRL> crls) {
+  public static String encode(List<X509CRL> crls) {
     StringBuilder text = new StringBuilder();
     try {
       for (X509CRL crl : crls) {

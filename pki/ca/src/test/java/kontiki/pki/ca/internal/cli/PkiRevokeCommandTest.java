@@ -12,12 +12,18 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.IssuedCertificate;
+import kontiki.pki.ca.KeyRequest;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiCliRunner;
 import kontiki.pki.ca.PkiCliRunner.Outcome;
+import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.RequestSigner;
 import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.internal.files.CrlStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +100,67 @@ class PkiRevokeCommandTest {
     assertThat(cli.run("verify").out()).contains("kv.crt: was revoked on ");
     assertThat(cli.run("list", "--warn", "1d").code()).isEqualTo(3);
     assertThat(cli.run("renew").out()).startsWith("store-client/kv: renewed");
+  }
+
+  private X509Certificate signCsr(String name, Instant at) {
+    PkiDirectory pki = cli.directory();
+    String request = KeyRequest.of(name, "users", List.of()).pem();
+    String signed =
+        new RequestSigner(pki.caCertificate(SET), pki.caKey(SET))
+            .sign(
+                CertificateRequest.parse(request), List.of("client auth"), Duration.ofHours(1), at);
+    return Pem.certificates(signed, name).getFirst();
+  }
+
+  private boolean isRevoked(CertificateSet set, X509Certificate certificate) throws IOException {
+    return new CrlStore(cli.directory()).revocationTime(set, certificate).isPresent();
+  }
+
+  @Test
+  void findsCertificatesFromCsrsByName() throws Exception {
+    X509Certificate eve = signCsr("eve", Instant.now());
+    X509Certificate bob = signCsr("bob", Instant.now());
+    assertThat(cli.run("revoke", "store-client/eve").code()).isZero();
+    assertThat(isRevoked(SET, eve)).isTrue();
+    assertThat(isRevoked(SET, bob)).isFalse();
+  }
+
+  /** An expired certificate may still have an open connection. */
+  @Test
+  void keepsCopiesForADayAfterTheirExpiry() throws Exception {
+    signCsr("eve", Instant.now());
+    for (int hours : new int[] {24, 26}) {
+      Instant later = Instant.now().plus(Duration.ofHours(hours));
+      signCsr("bob", later);
+      assertThat(IssuedCertificate.read(cli.directory(), SET, Instant.now()))
+          .filteredOn(one -> one.name().equals("eve"))
+          .hasSize(hours == 24 ? 1 : 0);
+    }
+  }
+
+  @Test
+  void revokesEarlierAdminCertificatesButNotTheReplacement() throws Exception {
+    CertificateSet set = CertificateSet.API_SERVER;
+    Path file = cli.directory().certificate(set, "admin");
+    X509Certificate earlier = read(file);
+    assertThat(cli.run("renew", "apiserver/admin").code()).isZero();
+    X509Certificate current = read(file);
+    assertThat(cli.run("revoke", "apiserver/kubernetes-admin").code()).isZero();
+    assertThat(isRevoked(set, earlier)).isTrue();
+    assertThat(isRevoked(set, current)).isTrue();
+    assertThat(isRevoked(set, read(file))).isFalse();
+  }
+
+  @Test
+  void failsForATrustedCaThatTheCrlDoesNotCover() throws Exception {
+    Path bundle = cli.directory().caCertificate(SET);
+    String other = Files.readString(cli.directory().caCertificate(CertificateSet.NODE));
+    Files.writeString(bundle, Files.readString(bundle) + other);
+    Path eve = tempDir.resolve("eve.crt");
+    assertThat(cli.run("issue", "node", "eve", "--out", tempDir).code()).isZero();
+    Outcome revoked = cli.run("revoke", eve);
+    assertThat(revoked.code()).isOne();
+    assertThat(revoked.out()).contains("is from CN=kontiki-node-ca").doesNotContain("revoked eve");
   }
 
   @Test

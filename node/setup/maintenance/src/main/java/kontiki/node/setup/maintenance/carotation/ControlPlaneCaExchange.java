@@ -40,34 +40,40 @@ final class ControlPlaneCaExchange {
   private final PkiDirectory pki;
   private final Resource<Secret> secrets;
   private final InstantSource clock;
+  private final Runnable onAdoption;
 
-  ControlPlaneCaExchange(PkiDirectory pki, ApiClient api, InstantSource clock) {
+  /**
+   * @param onAdoption runs after this host has adopted a change, even if the exchange then fails
+   */
+  ControlPlaneCaExchange(
+      PkiDirectory pki, ApiClient api, InstantSource clock, Runnable onAdoption) {
+    this.onAdoption = onAdoption;
     this.pki = pki;
     this.secrets = api.resource(Secret.class).inNamespace(NAMESPACE);
     this.clock = clock;
   }
 
-  /** One exchange's agreed files and changes to publish, and whether any were adopted. */
+  /** One exchange's agreed files and changes to publish. */
   private static final class SyncState {
     final Map<String, byte[]> files = new TreeMap<>();
     final List<AuthorityFiles> toPublish = new ArrayList<>();
-    boolean adopted;
   }
 
   /**
    * Runs one exchange.
    *
-   * @return whether this host adopted a change
+   * @return the files that the Secret now has
    * @throws ApiException if another control plane wrote first or the API server is unavailable;
    *     retry
    */
-  boolean exchange() throws IOException {
+  Map<CertificateSet, AuthorityFiles> exchange() throws IOException {
     Optional<Secret> found = secrets.find(NAME);
     Map<CertificateSet, AuthorityFiles> published =
         found.isPresent() ? decrypt(found.get()) : new EnumMap<>(CertificateSet.class);
     SyncState state = new SyncState();
     for (CertificateSet set : CertificateSet.values()) {
       AuthorityFiles agreed = reconcile(set, published.get(set), state);
+      published.put(set, agreed);
       ControlPlaneCertBundle.add(set, agreed.texts(), state.files);
     }
     if (!state.toPublish.isEmpty()) {
@@ -75,7 +81,7 @@ final class ControlPlaneCaExchange {
       state.toPublish.forEach(caFiles -> caFiles.agree(pki));
       LOG.info("event=authorities-shared what={}", state.toPublish);
     }
-    return state.adopted;
+    return published;
   }
 
   /** Compares the local and published CAs of a set, and returns the version to use. */
@@ -93,9 +99,14 @@ final class ControlPlaneCaExchange {
       return local;
     }
     remote.adopt(pki, clock.instant());
-    state.adopted = true;
+    onAdoption.run();
     LOG.info("event=authority-taken-over what={}", remote);
-    return remote;
+    // These include this host's own revocations, if the other hosts do not have them yet.
+    AuthorityFiles merged = AuthorityFiles.read(pki, set);
+    if (!merged.digest().equals(remote.digest())) {
+      state.toPublish.add(merged);
+    }
+    return merged;
   }
 
   private Map<CertificateSet, AuthorityFiles> decrypt(Secret secret) throws IOException {

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -15,12 +17,20 @@ import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
+import kontiki.pki.ca.CaConsumers;
+import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterAccess;
+import kontiki.pki.ca.IssuedCertificate;
 import kontiki.pki.ca.PkiDirectory;
 
-/** Gives users access to the cluster whose data directory has the PKI directory. Stateless. */
+/**
+ * Gives and revokes access to the cluster whose data directory has the PKI directory. Stateless.
+ */
 public final class LocalClusterAccess implements ClusterAccess {
   private static final String RBAC = "rbac.authorization.k8s.io";
+
+  /** A host that is up gets a revocation within a few seconds. */
+  private static final Duration REVOCATION_TIMEOUT = Duration.ofSeconds(30);
 
   @Override
   public Path pkiDirectory(String clusterName) throws IOException {
@@ -49,6 +59,46 @@ public final class LocalClusterAccess implements ClusterAccess {
               .formatted(failed.getMessage(), advice),
           failed);
     }
+  }
+
+  @Override
+  public List<IssuedCertificate> issued(PkiDirectory directory, CertificateSet set)
+      throws IOException {
+    Optional<ClusterSpec> spec = cluster(directory).filter(one -> one.network().isHostNode());
+    if (spec.isEmpty()) {
+      return List.of();
+    }
+    try (ApiClient api = connectToRunning(directory, spec.get())) {
+      return new ClusterRevocations(api, directory, set, spec.get().network().node()).issued();
+    }
+  }
+
+  @Override
+  public void awaitRevocation(PkiDirectory directory, CertificateSet set, boolean byName)
+      throws IOException, InterruptedException {
+    ClusterSpec spec = cluster(directory).orElse(null);
+    if (spec == null) {
+      return;
+    }
+    if (spec.network().isHostNode()) {
+      try (ApiClient api = connectToRunning(directory, spec)) {
+        new ClusterRevocations(api, directory, set, spec.network().node())
+            .await(byName, REVOCATION_TIMEOUT);
+      }
+    }
+    if (ClusterLocator.supervisor(spec).isPresent()) {
+      Thread.sleep(CaConsumers.RELOAD_DELAY);
+    }
+  }
+
+  private static ApiClient connectToRunning(PkiDirectory directory, ClusterSpec spec)
+      throws IOException {
+    if (ClusterLocator.supervisor(spec).isEmpty()) {
+      throw new IOException(
+          "the cluster is not running on this host, so no other host is reached: start it with '%s'"
+              .formatted(spec.slot().command("up")));
+    }
+    return ApiClient.connect(generator(directory, spec).reloadingAdmin());
   }
 
   private static void checkExists(ApiClient api, Grant grant) throws IOException {

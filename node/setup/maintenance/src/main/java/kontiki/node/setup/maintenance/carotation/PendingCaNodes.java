@@ -45,7 +45,7 @@ record PendingCaNodes(List<String> awaited, List<String> unmanaged) {
         .isAfter(now);
   }
 
-  private static boolean isControlPlane(Node node) {
+  static boolean isControlPlane(Node node) {
     Map<String, String> labels = node.getMetadata().getLabels();
     return labels != null && labels.containsKey(CONTROL_PLANE_LABEL);
   }
