@@ -17,7 +17,8 @@ import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
  * The configuration of the controller manager.
  *
  * @param rootCa the CA bundle that pods use to verify the API server
- * @param tokens signs the tokens in service account token Secrets; empty to ignore such Secrets
+ * @param tokens signs the tokens in service account token Secrets, and encrypts the CA of pod
+ *     certificates; empty to ignore such Secrets and to sign no pod certificates
  * @param signing how approved CSRs are signed
  * @param podCidrs how the cluster CIDR of each IP family is divided into node CIDRs
  * @param clusterDns the cluster IP of the kube-dns Service; empty to not manage that Service

@@ -159,15 +159,20 @@ public final class ControllerSet implements ElectedProcess.Loops {
                 new ServingTrustBundlePublisher(
                     as.apply("kube-apiserver-serving-clustertrustbundle-publisher"),
                     options.rootCa()),
-                new WorkloadSigner(as.apply("workload-signer"), options.clusterDomain()),
                 new ClusterRoleAggregationController(
                     as.apply("clusterrole-aggregation-controller")),
                 new ServiceCidrController(as.apply("service-cidrs-controller")),
                 new NamespaceController(as.apply("namespace-controller"))));
     options
         .tokens()
-        .ifPresent(signer ->
-            all.add(new ServiceAccountTokenController(context, signer, options.rootCa())));
+        .ifPresent(signer -> {
+          all.add(new ServiceAccountTokenController(context, signer, options.rootCa()));
+          all.add(
+              new WorkloadSigner(
+                  as.apply("workload-signer"),
+                  options.clusterDomain(),
+                  signer.cipher(WorkloadSigner.SECRET)));
+        });
     options.clusterDns().ifPresent(address -> all.add(new DnsServiceController(context, address)));
     options
         .loadBalancerPool()

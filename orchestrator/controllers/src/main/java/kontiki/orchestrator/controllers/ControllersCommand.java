@@ -81,7 +81,9 @@ public final class ControllersCommand implements Callable<Integer> {
   @Option(
       names = "--service-account-private-key-file",
       paramLabel = "FILE",
-      description = "Key that signs tokens in Secrets of type kubernetes.io/service-account-token.")
+      description =
+          "Key that signs tokens in Secrets of type kubernetes.io/service-account-token, and"
+              + " encrypts the CA of pod certificates. Without it, neither is issued.")
   private @Nullable Path serviceAccountKey;
 
   @Mixin private ControllerSelectionFlags selection = new ControllerSelectionFlags();

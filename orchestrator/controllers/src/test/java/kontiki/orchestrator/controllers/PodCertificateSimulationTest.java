@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.certificates.v1.ClusterTrustBundle;
 import io.fabric8.kubernetes.api.model.certificates.v1.PodCertificateRequest;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -20,6 +23,7 @@ import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PodKeyRequest;
 import kontiki.pki.ca.WorkloadCa;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +102,27 @@ class PodCertificateSimulationTest {
     simulation.settle(() -> published().equals(List.of(next)));
     assertThat(Certificates.isSignedBy(issue("c"), next)).isTrue();
     assertThat(secrets.get(SECRET).getData()).hasSize(1);
+  }
+
+  @Test
+  void caThatRelease110StoredInClearIsEncryptedAndKept() {
+    WorkloadCa old = WorkloadCa.generate(simulation.clock.instant());
+    String clear =
+        Base64.getEncoder().encodeToString(old.pem().getBytes(StandardCharsets.US_ASCII));
+    secrets.create(
+        new SecretBuilder()
+            .withNewMetadata()
+            .withName(SECRET)
+            .endMetadata()
+            .addToData(old.certificate().getSerialNumber().toString(16) + ".pem", clear)
+            .build());
+
+    assertThat(Certificates.isSignedBy(issue("a"), old.certificate())).isTrue();
+    assertThat(published()).containsExactly(old.certificate());
+    assertThat(secrets.get(SECRET).getData().values())
+        .map(value -> new String(Base64.getDecoder().decode(value), StandardCharsets.ISO_8859_1))
+        .singleElement(InstanceOfAssertFactories.STRING)
+        .doesNotContain("PRIVATE KEY");
   }
 
   @Test

@@ -201,6 +201,11 @@ public final class PkiDirectory {
 
   /** Returns the path of the RSA key (RS256) that signs service-account tokens. */
   public Path serviceAccountKey() {
+    return serviceAccountKey(root);
+  }
+
+  /** Returns the path of that key in a directory, without accessing the disk. */
+  public static Path serviceAccountKey(Path root) {
     return root.resolve("service-account.key");
   }
 

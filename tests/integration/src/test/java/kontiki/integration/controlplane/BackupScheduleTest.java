@@ -62,8 +62,6 @@ class BackupScheduleTest {
   void oneControlPlaneTakesEachBackupAlsoAfterADowntime(TestControlPlane cluster) throws Exception {
     try (ApiClient client = cluster.admin()) {
       ClusterApi api = new HttpClusterApi(client);
-      NIGHTLY.write(api);
-      assertThat(BackupSettings.read(api)).isEqualTo(NIGHTLY);
       BackupStatus status = new BackupStatus(api);
       status.schedule(NIGHTLY, NOON);
 
@@ -85,18 +83,17 @@ class BackupScheduleTest {
   void aRestoredClusterReportsTheResultOfItsBackup(TestControlPlane cluster) throws Exception {
     try (ApiClient client = cluster.admin()) {
       ClusterApi api = new HttpClusterApi(client);
-      NIGHTLY.write(api);
       BackupStatus status = new BackupStatus(api);
       Instant yesterday = NOON.minus(Duration.ofDays(1));
       status.schedule(NIGHTLY, yesterday);
       status.recordResult(yesterday, "the disk was full");
-      status.recordFileResult(NOON, "");
+      status.recordFileResult(NIGHTLY, NOON, "");
       assertThat(problemsAtNoon(api)).hasSize(2);
 
-      status.recordRestored(lastNightsBackup());
+      status.recordRestored(NIGHTLY, lastNightsBackup());
       assertThat(problemsAtNoon(api)).isEmpty();
 
-      status.recordRestored(lastNightsBackup("a hook failed"));
+      status.recordRestored(NIGHTLY, lastNightsBackup("a hook failed"));
       assertThat(problemsAtNoon(api))
           .containsExactly("the last backup failed 9h ago: a hook failed");
       status.recordResult(NOON, "");

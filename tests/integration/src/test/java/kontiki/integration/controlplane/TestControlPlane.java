@@ -53,6 +53,7 @@ final class TestControlPlane implements AutoCloseable {
                   "controllers",
                   "--kubeconfig=" + kubeconfig,
                   "--root-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
+                  "--service-account-private-key-file=" + pki.serviceAccountKey(),
                   signing("kubelet-client-cert", pki.caCertificate(CertificateSet.API_SERVER_NODE)),
                   signing("kubelet-client-key", pki.caKey(CertificateSet.API_SERVER_NODE)),
                   signing(

@@ -32,29 +32,33 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PodKeyRequest;
+import kontiki.pki.ca.SecretCipher;
 import kontiki.pki.ca.WorkloadCa;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The built-in signer of pod certificates. One loop keeps its CAs in a Secret, renews them and
- * publishes them. The other signs requests, only with a CA that is already published.
+ * The built-in signer of pod certificates. One loop keeps its CAs encrypted in a Secret, renews
+ * them and publishes them. The other signs requests, only with a CA that is already published.
  */
 public final class WorkloadSigner extends Controller {
+  public static final String SECRET = "kontiki-workload-ca";
+
   private static final Logger LOG = LoggerFactory.getLogger(WorkloadSigner.class);
   private static final String NAMESPACE = "kube-system";
-  private static final String SECRET = "kontiki-workload-ca";
   private static final String SECRET_KEY = Store.key(NAMESPACE, SECRET);
   private static final Duration RENEWAL_CHECK_INTERVAL = Duration.ofHours(1);
 
   private final String clusterDomain;
+  private final SecretCipher cipher;
   private final Informer<Secret> secrets;
   private final WorkQueue<String> caQueue = new WorkQueue<>(clock);
 
-  public WorkloadSigner(ControllerContext context, String clusterDomain) {
+  public WorkloadSigner(ControllerContext context, String clusterDomain, SecretCipher cipher) {
     super("workload-signer", context);
     this.clusterDomain = clusterDomain;
+    this.cipher = cipher;
     this.secrets =
         cluster
             .informers()
@@ -94,7 +98,7 @@ public final class WorkloadSigner extends Controller {
     if (WorkloadSigningPolicy.needsNewCa(stored, now)) {
       wanted.add(WorkloadCa.generate(now));
     }
-    if (Set.copyOf(wanted).equals(Set.copyOf(stored))) {
+    if (Set.copyOf(wanted).equals(Set.copyOf(stored)) && isEncrypted(secret)) {
       String pem =
           wanted.stream().map(ca -> Pem.encode(ca.certificate())).collect(Collectors.joining());
       TrustBundles.publish(
@@ -113,9 +117,8 @@ public final class WorkloadSigner extends Controller {
   private void store(Optional<Secret> old, List<WorkloadCa> cas) {
     Map<String, String> data = new TreeMap<>();
     for (WorkloadCa ca : cas) {
-      data.put(
-          ca.certificate().getSerialNumber().toString(16) + ".pem",
-          Base64.getEncoder().encodeToString(ca.pem().getBytes(StandardCharsets.US_ASCII)));
+      String name = ca.certificate().getSerialNumber().toString(16) + ".pem";
+      data.put(name, cipher.encrypt(name, ca.pem().getBytes(StandardCharsets.US_ASCII)));
     }
     Resource<Secret> api = client.resource(Secret.class).inNamespace(NAMESPACE);
     if (old.isPresent()) {
@@ -134,14 +137,28 @@ public final class WorkloadSigner extends Controller {
     LOG.info("event=workload-cas-changed cas={}", data.keySet());
   }
 
-  /** Throws if an entry is damaged, so that it is reported and not overwritten. */
-  private static List<WorkloadCa> cas(Optional<Secret> secret) {
+  /** Release 1.1.0 stored the CAs in clear. */
+  private boolean isEncrypted(Optional<Secret> secret) {
     return secret.stream()
-        .flatMap(found -> found.getData().values().stream())
-        .map(base64 -> new String(Base64.getDecoder().decode(base64), StandardCharsets.US_ASCII))
+        .flatMap(found -> found.getData().entrySet().stream())
+        .allMatch(entry -> cipher.decrypt(entry.getKey(), entry.getValue()).isPresent());
+  }
+
+  /** Throws if an entry is damaged, so that it is reported and not overwritten. */
+  private List<WorkloadCa> cas(Optional<Secret> secret) {
+    return secret.stream()
+        .flatMap(found -> found.getData().entrySet().stream())
+        .map(entry ->
+            cipher
+                .decrypt(entry.getKey(), entry.getValue())
+                .orElseGet(() -> Base64.getDecoder().decode(entry.getValue())))
         .map(pem ->
             WorkloadCa.parse(
-                pem, "Secret " + SECRET_KEY + " (restore it, or delete it to replace the CA)"))
+                new String(pem, StandardCharsets.US_ASCII),
+                "Secret "
+                    + SECRET_KEY
+                    + " (restore it and the service account key that encrypted it, or delete it to"
+                    + " replace the CA)"))
         .toList();
   }
 

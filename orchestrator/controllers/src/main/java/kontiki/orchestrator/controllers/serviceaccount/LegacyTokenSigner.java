@@ -16,6 +16,7 @@ import java.security.interfaces.RSAPrivateKey;
 import java.util.Set;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.SecretCipher;
 
 /**
  * Signs the tokens in Secrets of type {@code kubernetes.io/service-account-token}: non-expiring
@@ -42,6 +43,11 @@ public final class LegacyTokenSigner {
       throw new PkiException("the service account key must be an RSA or EC key");
     }
     return new LegacyTokenSigner(key);
+  }
+
+  /** Returns a cipher that only the holders of the service account key can derive. */
+  public SecretCipher cipher(String label) {
+    return SecretCipher.derive(key, label);
   }
 
   /** Returns a token for a ServiceAccount, bound to the Secret that holds it. */

@@ -4,41 +4,27 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import javax.crypto.Cipher;
-import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import kontiki.base.files.DurableFiles;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.spec.SecretEncryptionKeys;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.SecretCipher;
 import kontiki.pki.ca.SetCopy;
 
 /**
  * The certificates and keys that an additional control plane needs from the first: the CA, CA key
  * and revocations of every certificate set, the service account signing key, and the encryption
  * keys for Secrets. As in kubeadm, they are encrypted with a certificate key that only the
- * administrator holds. Each file uses AES-256-GCM with its name as associated data. Stateless.
+ * administrator holds. Stateless.
  */
 public final class ControlPlaneCertBundle {
   /** A hint that explains how to get a new certificate key. */
   public static final String NEW_KEY_HINT =
       "run '" + ProgramName.NAME + " init phase upload-certs' on a control plane to get a new key";
-
-  private static final String CIPHER = "AES/GCM/NoPadding";
-  private static final String MAC = "HmacSHA256";
-  private static final int KEY_BYTES = 32;
-  private static final int NONCE_BYTES = 12;
-  private static final int TAG_BITS = 128;
 
   private static final String SERVICE_ACCOUNT_PUBLIC_KEY = "sa.pub";
   private static final String SERVICE_ACCOUNT_PRIVATE_KEY = "sa.key";
@@ -47,25 +33,17 @@ public final class ControlPlaneCertBundle {
 
   /** Generates a random certificate key, in hexadecimal. */
   public static String newKey() {
-    byte[] key = new byte[KEY_BYTES];
-    new SecureRandom().nextBytes(key);
-    return HexFormat.of().formatHex(key);
+    return SecretCipher.random().key();
   }
 
   /** Derives a key for {@link #encrypt} from a secret. The label keeps different uses apart. */
   public static String deriveKey(byte[] secret, String label) {
-    try {
-      Mac mac = Mac.getInstance(MAC);
-      mac.init(new SecretKeySpec(secret, MAC));
-      return HexFormat.of().formatHex(mac.doFinal(label.getBytes(StandardCharsets.US_ASCII)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK does not support " + MAC, e);
-    }
+    return SecretCipher.derive(secret, label).key();
   }
 
   /** Returns whether a string has the format of a certificate key. */
   public static boolean isKey(String text) {
-    return text.matches("[0-9a-fA-F]{" + 2 * KEY_BYTES + "}");
+    return SecretCipher.isKey(text);
   }
 
   /** Reads all files of the bundle, keyed by their names in the Secret. */
@@ -163,20 +141,9 @@ public final class ControlPlaneCertBundle {
 
   /** Encrypts each file and returns the data for a Secret. */
   public static Map<String, String> encrypt(Map<String, byte[]> files, String key) {
-    SecureRandom random = new SecureRandom();
+    SecretCipher cipher = new SecretCipher(key);
     Map<String, String> encrypted = new TreeMap<>();
-    files.forEach((name, content) -> {
-      byte[] nonce = new byte[NONCE_BYTES];
-      random.nextBytes(nonce);
-      try {
-        byte[] ciphertext = cipher(Cipher.ENCRYPT_MODE, key, nonce, name).doFinal(content);
-        byte[] message = Arrays.copyOf(nonce, nonce.length + ciphertext.length);
-        System.arraycopy(ciphertext, 0, message, nonce.length, ciphertext.length);
-        encrypted.put(name, Base64.getEncoder().encodeToString(message));
-      } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this JDK does not support " + CIPHER, e);
-      }
-    });
+    files.forEach((name, content) -> encrypted.put(name, cipher.encrypt(name, content)));
     return encrypted;
   }
 
@@ -185,33 +152,16 @@ public final class ControlPlaneCertBundle {
       throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
     for (Map.Entry<String, String> entry : encrypted.entrySet()) {
-      try {
-        byte[] message = Base64.getDecoder().decode(entry.getValue());
-        byte[] nonce = Arrays.copyOf(message, NONCE_BYTES);
-        int begin = Math.min(NONCE_BYTES, message.length);
-        files.put(
-            entry.getKey(),
-            cipher(Cipher.DECRYPT_MODE, key, nonce, entry.getKey())
-                .doFinal(message, begin, message.length - begin));
-      } catch (GeneralSecurityException | IllegalArgumentException e) {
-        throw new IOException(
-            "--certificate-key does not decrypt the uploaded control-plane certificates: it is"
-                + " mistyped or outdated; "
-                + NEW_KEY_HINT,
-            e);
-      }
+      files.put(
+          entry.getKey(),
+          new SecretCipher(key)
+              .decrypt(entry.getKey(), entry.getValue())
+              .orElseThrow(() ->
+                  new IOException(
+                      "--certificate-key does not decrypt the uploaded control-plane certificates:"
+                          + " it is mistyped or outdated; "
+                          + NEW_KEY_HINT)));
     }
     return files;
-  }
-
-  private static Cipher cipher(int mode, String key, byte[] nonce, String name)
-      throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance(CIPHER);
-    cipher.init(
-        mode,
-        new SecretKeySpec(HexFormat.of().parseHex(key), "AES"),
-        new GCMParameterSpec(TAG_BITS, nonce));
-    cipher.updateAAD(name.getBytes(StandardCharsets.UTF_8));
-    return cipher;
   }
 }

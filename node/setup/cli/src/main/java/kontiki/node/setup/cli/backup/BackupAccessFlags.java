@@ -15,11 +15,8 @@ import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.maintenance.backup.Destination;
-import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.Restic;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
-import kontiki.node.setup.spec.KubeconfigGenerator;
-import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -87,12 +84,9 @@ final class BackupAccessFlags {
     if (isAnyGiven()) {
       throw new IOException("name the destination that the passphrase or credentials are for");
     }
-    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster.controlPlane())) {
-      BackupSettings settings = BackupSettings.read(new HttpClusterApi(api));
-      var access =
-          new Restic.Access(new LocalHost(), settings.requireDestination(), cache, progress);
-      return new BackupRepository(access, settings.passphrase(), false);
-    }
+    BackupSettings settings = BackupCommand.settings(cluster.controlPlane());
+    var access = new Restic.Access(new LocalHost(), settings.requireDestination(), cache, progress);
+    return new BackupRepository(access, settings.passphrase(), false);
   }
 
   /**

@@ -18,7 +18,10 @@ import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
+import kontiki.node.setup.maintenance.backup.BackupSettings;
+import kontiki.node.setup.maintenance.backup.BackupSettingsSecret;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
+import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.Manifest;
@@ -34,6 +37,7 @@ import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.SecretCipher;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +86,16 @@ public final class BackupCommand extends GroupCommand {
       update.apply(new BackupStatus(new HttpClusterApi(api)));
     } catch (IOException | ApiException | PkiException | IllegalArgumentException failed) {
       command.warn("the result is not recorded for the backup alerts: " + failed.getMessage());
+    }
+  }
+
+  static BackupSettings settings(ClusterSpec cluster, ClusterApi api) throws IOException {
+    return new BackupSettingsSecret(new LocalHost(), cluster.layout(), api).read();
+  }
+
+  static BackupSettings settings(ClusterSpec cluster) throws IOException {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
+      return settings(cluster, new HttpClusterApi(api));
     }
   }
 
@@ -187,9 +201,10 @@ public final class BackupCommand extends GroupCommand {
           ClusterLocator.running()
               .filter(one -> one.network().isHostNode())
               .orElseThrow(() -> new IOException("this host was not set up by 'init' or 'join'"));
+      SecretCipher cipher = NodeTaskChannel.readKey(System.in);
       Thread.ofVirtual().start(Task::exitWhenInputEnds);
       try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(node), "kontiki")) {
-        new NodeTaskChannel(node, api).serve(spec.commandLine().getOut());
+        new NodeTaskChannel(node, api).serve(cipher, spec.commandLine().getOut());
       }
       return 0;
     }

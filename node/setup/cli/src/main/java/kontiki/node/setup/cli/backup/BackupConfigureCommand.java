@@ -151,13 +151,13 @@ final class BackupConfigureCommand extends HostCommand {
     try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, err()::println);
       BackupSuspension.publish(context.host(), context.layout(), context.api());
-      BackupSettings old = BackupSettings.read(context.api());
+      BackupSettings old = context.settings().read();
       BackupSettings settings = changed(old);
       if (location != null) {
         check(cluster, context, settings);
       }
       if (!settings.equals(old)) {
-        settings.write(context.api());
+        context.settings().write(settings);
       }
       boolean isMoved =
           !String.valueOf(old.destination()).equals(String.valueOf(settings.destination()));

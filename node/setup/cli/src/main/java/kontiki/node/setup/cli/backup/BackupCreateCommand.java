@@ -18,7 +18,6 @@ import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.maintenance.backup.Destination;
-import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.LastBackupFile;
 import kontiki.node.setup.maintenance.backup.LocalSnapshots;
 import kontiki.node.setup.maintenance.backup.Manifest;
@@ -90,7 +89,11 @@ final class BackupCreateCommand extends HostCommand {
     }
     if (file != null) {
       Path target = file;
-      recording(cluster, BackupStatus::recordFileResult, () -> writeFile(cluster, target));
+      recording(
+          cluster,
+          (status, time, error) ->
+              status.recordFileResult(BackupCommand.settings(cluster, status.api()), time, error),
+          () -> writeFile(cluster, target));
       return 0;
     }
     try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
@@ -130,12 +133,6 @@ final class BackupCreateCommand extends HostCommand {
         });
   }
 
-  private static BackupSettings settings(ClusterSpec cluster) throws IOException {
-    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
-      return BackupSettings.read(new HttpClusterApi(api));
-    }
-  }
-
   private void record(ClusterSpec cluster, BackupCommand.StatusUpdate update) {
     BackupCommand.record(this, cluster, update);
   }
@@ -143,7 +140,7 @@ final class BackupCreateCommand extends HostCommand {
   private void takeSnapshot(ClusterSpec cluster) throws IOException, InterruptedException {
     String host = cluster.network().isHostNode() ? cluster.network().node() : "localhost";
     try {
-      Path saved = new LocalSnapshots(cluster).take(settings(cluster));
+      Path saved = new LocalSnapshots(cluster).take(BackupCommand.settings(cluster));
       out().println("The datastore is saved in " + saved + ".");
     } catch (IOException failed) {
       record(cluster, status -> status.recordSnapshot(host, ErrorFormatter.text(failed)));
@@ -154,7 +151,7 @@ final class BackupCreateCommand extends HostCommand {
 
   private void takeWholeBackup(ClusterSpec cluster, BackupContext context)
       throws IOException, InterruptedException {
-    BackupSettings settings = BackupSettings.read(context.api());
+    BackupSettings settings = context.settings().read();
     Destination destination = settings.requireDestination();
     BackupCreator creator =
         new BackupCreator(

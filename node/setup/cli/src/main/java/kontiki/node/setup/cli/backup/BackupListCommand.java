@@ -18,7 +18,6 @@ import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.maintenance.backup.BackupIds;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
-import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.DirectVolumes;
@@ -75,7 +74,7 @@ final class BackupListCommand extends HostCommand {
         claims = VolumeReport.boundClaims(api);
         uncopied.addAll(claims);
         DirectVolumes.find(api).forEach((name, what) -> uncopied.add(name + ", which " + what));
-        if (BackupSettings.read(api).destination() == null) {
+        if (BackupCommand.settings(cluster, api).destination() == null) {
           printUncopied(uncopied);
           out().printf("No full backups: see '%s backup configure --help'.%n", ProgramName.NAME);
           return 0;

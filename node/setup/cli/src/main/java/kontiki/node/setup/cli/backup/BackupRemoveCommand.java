@@ -70,7 +70,7 @@ final class BackupRemoveCommand extends HostCommand {
     ClusterSpec cluster = dataDir.controlPlane();
     try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, new StepPrinter(out())::step);
-      BackupSettings settings = BackupSettings.read(context.api());
+      BackupSettings settings = context.settings().read();
       List<String> errors =
           BackupCommand.runExclusively(
               context,

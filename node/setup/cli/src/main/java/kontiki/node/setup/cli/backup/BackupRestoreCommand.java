@@ -195,7 +195,7 @@ final class BackupRestoreCommand extends HostCommand {
         status -> {
           BackupSuspension.publish(new LocalHost(), cluster.layout(), status.api());
           if (backup instanceof BackupSource.Whole whole) {
-            status.recordRestored(whole.manifest());
+            status.recordRestored(BackupCommand.settings(cluster, status.api()), whole.manifest());
           }
           if (status.state().isSuspended()) {
             out()

@@ -38,6 +38,10 @@ public record BackupContext(
     return layout.backups().resolve("cache");
   }
 
+  public BackupSettingsSecret settings() {
+    return new BackupSettingsSecret(host, layout, api);
+  }
+
   public BackupStatus status() {
     return new BackupStatus(api);
   }

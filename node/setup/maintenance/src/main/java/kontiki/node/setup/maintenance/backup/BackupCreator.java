@@ -157,7 +157,7 @@ public final class BackupCreator {
   /** The settings and the status are read again, because a backup can take hours. */
   private List<String> cleanUp(BackupRepository repository, Manifest stored) {
     try {
-      BackupSettings current = BackupSettings.read(api);
+      BackupSettings current = context.settings().read();
       status.recordStored(current, context.host().now());
       BackupStatus.State state = status.state();
       if (state.isSuspended() || !repository.destination().equals(current.destination())) {

@@ -23,6 +23,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +82,9 @@ public final class BackupScheduler {
   private String startDueBackups(ClusterApi api) {
     try {
       BackupSuspension.publish(host, spec.layout(), api);
-      BackupSettings settings = BackupSettings.read(api);
+      BackupSettingsSecret secret = new BackupSettingsSecret(host, spec.layout(), api);
+      secret.encryptIfClear();
+      BackupSettings settings = secret.read();
       Instant now = clock.instant();
       if (isSnapshotDue(settings, now)) {
         start("--snapshot");
@@ -92,7 +95,7 @@ public final class BackupScheduler {
       new LastBackupFile(spec.layout()).update(api);
       ReplacedState.deleteExpired(spec.layout(), now);
       return "";
-    } catch (IOException | ApiException | UncheckedIOException failed) {
+    } catch (IOException | ApiException | PkiException | UncheckedIOException failed) {
       return String.valueOf(failed.getMessage());
     }
   }

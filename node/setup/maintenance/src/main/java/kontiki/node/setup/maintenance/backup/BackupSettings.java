@@ -11,7 +11,7 @@ import kontiki.orchestrator.api.value.CronSchedule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's settings for backups. They are in a Secret, so all control planes share them.
+ * The cluster's settings for backups, which {@link BackupSettingsSecret} stores.
  *
  * @param destination where full backups go; null if none are taken
  * @param maxPauseSeconds how long a pod without hooks may be paused for a consistent copy
@@ -38,8 +38,6 @@ public record BackupSettings(
           new Schedule("@every 12h", 5),
           2L << 30,
           NamespaceLimits.DEFAULT);
-
-  private static final String SECRET = "kontiki-backup-settings";
 
   /** Release 1.0.0 stored no limits for namespaces. */
   public BackupSettings {
@@ -107,14 +105,6 @@ public record BackupSettings(
       throw new NoDestinationException();
     }
     return destination;
-  }
-
-  public static BackupSettings read(ClusterApi api) throws IOException {
-    return SystemObjects.readSecret(api, SECRET, BackupSettings.class).orElse(DEFAULT);
-  }
-
-  public void write(ClusterApi api) {
-    SystemObjects.writeSecret(api, SECRET, this);
   }
 
   @Override

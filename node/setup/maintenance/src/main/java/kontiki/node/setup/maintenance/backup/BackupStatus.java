@@ -89,8 +89,8 @@ public record BackupStatus(ClusterApi api) {
   }
 
   /** A backup file has no volumes, so it counts only in a cluster that takes no full backups. */
-  public void recordFileResult(Instant time, String error) throws IOException {
-    if (BackupSettings.read(api).destination() == null) {
+  public void recordFileResult(BackupSettings settings, Instant time, String error) {
+    if (settings.destination() == null) {
       recordResult(time, error);
     }
   }
@@ -162,9 +162,9 @@ public record BackupStatus(ClusterApi api) {
   }
 
   /** Records the result of a restored backup, which holds the status from before it ended. */
-  public void recordRestored(Manifest backup) throws IOException {
+  public void recordRestored(BackupSettings settings, Manifest backup) {
     Instant taken = BackupIds.time(backup.id());
-    recordStored(BackupSettings.read(api), taken);
+    recordStored(settings, taken);
     recordResult(taken, backup.failures().isEmpty() ? "" : backup.failures().getFirst());
   }
 

@@ -32,7 +32,7 @@ public final class BackupSuspension {
       throws IOException {
     Optional<byte[]> backup = host.read(file(layout));
     if (backup.isPresent()) {
-      if (BackupSettings.read(api).destination() != null) {
+      if (new BackupSettingsSecret(host, layout, api).read().destination() != null) {
         new BackupStatus(api).suspend(new String(backup.get(), StandardCharsets.UTF_8));
       }
       host.delete(file(layout));

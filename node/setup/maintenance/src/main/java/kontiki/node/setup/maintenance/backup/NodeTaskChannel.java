@@ -37,13 +37,16 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Json;
+import kontiki.pki.ca.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries a task from a control plane to a node, and its progress and result back.
  *
- * <p>The task is in a Secret that only that node may read. A request to the kubelet, which has no
- * content, makes it run {@code kontiki backup task}, and returns that command's output. Stateless.
+ * <p>The task is in a Secret that the node may read, encrypted with a key for this task alone. A
+ * request with that key makes the kubelet run {@code kontiki backup task}, and returns that
+ * command's output. So reading Secrets reveals no task, and calling the kubelet forges none.
+ * Stateless.
  */
 public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements NodeChannel {
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
@@ -112,9 +115,10 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
     }
     try {
       allowToRead(node, object.stringOrEmpty("metadata", "uid"));
-      SystemObjects.writeSecret(api(), secretName(node), task);
+      SecretCipher cipher = SecretCipher.random();
+      SystemObjects.writeSecret(api(), secretName(node), task, cipher);
       try {
-        return call(node, Deadline.after(new LocalHost(), timeLimit(task)), progress);
+        return call(node, cipher, Deadline.after(new LocalHost(), timeLimit(task)), progress);
       } finally {
         client
             .resource(Secret.class)
@@ -171,10 +175,12 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
     }
   }
 
-  private NodeTask.Result call(String node, Deadline deadline, Consumer<String> progress)
+  private NodeTask.Result call(
+      String node, SecretCipher cipher, Deadline deadline, Consumer<String> progress)
       throws IOException {
+    byte[] key = cipher.key().getBytes(StandardCharsets.US_ASCII);
     ApiRequest request =
-        ApiRequest.of("POST", "/api/v1/nodes/" + node + "/proxy/backup", "text/plain", new byte[0])
+        ApiRequest.of("POST", "/api/v1/nodes/" + node + "/proxy/backup/task", "text/plain", key)
             .withTimeout(SILENCE_TIMEOUT);
     try (ApiTransport.Answer response = client.raw(request);
         var timer = new ScheduledThreadPoolExecutor(1, Thread.ofVirtual().factory())) {
@@ -218,8 +224,27 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
     return line.toByteArray();
   }
 
+  /** Reads the line with the task's key, which the kubelet passes on from the request. */
+  public static SecretCipher readKey(InputStream in) throws IOException {
+    return new SecretCipher(new String(readLine(in), StandardCharsets.US_ASCII));
+  }
+
+  private NodeTask readTask(String node, SecretCipher cipher) throws IOException {
+    byte[] json =
+        api()
+            .find(SystemObjects.SECRETS, secretName(node))
+            .flatMap(secret -> SystemObjects.decrypt(secret, cipher))
+            .orElseThrow(() -> new IOException("there is no task for this node and this request"));
+    try {
+      return Json.read(json, NodeTask.class);
+    } catch (IllegalArgumentException invalid) {
+      // The parser's message could quote a password.
+      throw new IOException("it cannot read its task: upgrade it to the control plane's release");
+    }
+  }
+
   /** Runs the task that waits for this host's node, and writes its messages. */
-  public void serve(PrintWriter out) {
+  public void serve(SecretCipher cipher, PrintWriter out) {
     Consumer<Message> send = message -> out.println(Json.text(message));
     String node = spec.network().node();
     try (var timer = Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory())) {
@@ -229,9 +254,7 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
               0,
               HEARTBEAT.toSeconds(),
               TimeUnit.SECONDS);
-      NodeTask task =
-          SystemObjects.readSecret(api(), secretName(node), NodeTask.class)
-              .orElseThrow(() -> new IOException("there is no task for this node"));
+      NodeTask task = readTask(node, cipher);
       NodeTask.Result result =
           runHere(node, task, text -> send.accept(new Message(text, null, null)));
       send.accept(new Message(null, result, null));

@@ -1,34 +1,31 @@
 package kontiki.node.setup.maintenance.backup;
 
-import java.io.IOException;
-import java.util.Base64;
 import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
+import kontiki.pki.ca.SecretCipher;
 
 /** Reads and writes the objects in kube-system that backups use. Stateless. */
 final class SystemObjects {
   static final String CORE = "/api/v1/namespaces/kube-system/";
-  private static final String KEY = "value.json";
+  static final String SECRETS = CORE + "secrets";
+  static final String KEY = "value.json";
 
   private SystemObjects() {}
 
-  /** Reads the record that {@link #writeSecret} stored. */
-  static <T> Optional<T> readSecret(ClusterApi api, String name, Class<T> type) throws IOException {
-    try {
-      return api.find(CORE + "secrets", name)
-          .map(secret -> Base64.getDecoder().decode(secret.stringOrEmpty("data", KEY)))
-          .map(json -> Json.read(json, type));
-    } catch (IllegalArgumentException invalid) {
-      // The parser's message could quote a password.
-      throw new IOException("the Secret kube-system/" + name + " is invalid: delete it");
-    }
+  /** Decrypts the record that {@link #writeSecret} stored; empty if the cipher is another one. */
+  static Optional<byte[]> decrypt(JsonObject secret, SecretCipher cipher) {
+    return cipher.decrypt(KEY, secret.stringOrEmpty("data", KEY));
   }
 
-  static void writeSecret(ClusterApi api, String name, Record value) {
-    String json = Base64.getEncoder().encodeToString(Json.write(value));
-    api.apply(CORE + "secrets", object("v1", "Secret", name).put("data", JsonObject.of(KEY, json)));
+  static void writeSecret(ClusterApi api, String name, Record value, SecretCipher cipher) {
+    api.apply(SECRETS, object("v1", "Secret", name).put("data", encrypt(value, cipher)));
+  }
+
+  /** Returns the data of a Secret that holds a record. */
+  static JsonObject encrypt(Record value, SecretCipher cipher) {
+    return JsonObject.of(KEY, cipher.encrypt(KEY, Json.write(value)));
   }
 
   static JsonObject object(String apiVersion, String kind, String name) {

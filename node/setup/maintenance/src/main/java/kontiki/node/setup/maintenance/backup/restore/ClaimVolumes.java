@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.UUID;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
-import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
@@ -128,10 +127,7 @@ record ClaimVolumes(BackupContext context) {
       throws IOException {
     String node = nodeOf(pv);
     Destination destination =
-        backup
-            .repository()
-            .destination()
-            .withWorkerKeysOf(BackupSettings.read(context.api()).destination());
+        backup.repository().destination().withWorkerKeysOf(context.settings().read().destination());
     NodeTask task =
         new NodeTask(
             context.nodes().localNodes().contains(node) ? destination : destination.forWorkers(),

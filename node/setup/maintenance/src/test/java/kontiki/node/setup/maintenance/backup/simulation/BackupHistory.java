@@ -144,7 +144,10 @@ final class BackupHistory {
       log.add(breakStorage());
     } else if (choice < 84) {
       log.add("take a backup file");
-      cluster.context().status().recordFileResult(cluster.clock.now(), "");
+      cluster
+          .context()
+          .status()
+          .recordFileResult(cluster.context().settings().read(), cluster.clock.now(), "");
     } else if (choice < 89) {
       remove(tenants.pick(model.ids()), random.nextInt(3));
       return true;
@@ -216,7 +219,7 @@ final class BackupHistory {
             usual.snapshotBudgetBytes(),
             new BackupSettings.NamespaceLimits(tenants.pick(List.of(7200L, 14400L)), 0));
     BackupSuspension.publish(context.host(), context.layout(), context.api());
-    settings.write(context.api());
+    context.settings().write(settings);
     boolean resumes = random.nextInt(4) > 0;
     if (resumes) {
       context.status().resume(settings, cluster.clock.now(), false);
@@ -396,7 +399,7 @@ final class BackupHistory {
     switch (kind) {
       case 0 -> {
         restores.restoreCluster(settings, backup);
-        settings = BackupSettings.read(cluster.api);
+        settings = cluster.context().settings().read();
         isSuspended = true;
         isFailing = false;
       }

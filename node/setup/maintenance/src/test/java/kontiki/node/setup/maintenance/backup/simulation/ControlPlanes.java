@@ -16,7 +16,6 @@ import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupCreator;
 import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
-import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupSuspension;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
@@ -189,7 +188,7 @@ final class ControlPlanes {
               .host()
               .write(directory.resolve("store.db"), datastore.getBytes(StandardCharsets.UTF_8));
         };
-    return new BackupCreator(context, BackupSettings.read(context.api()), controlPlane)
+    return new BackupCreator(context, context.settings().read(), controlPlane)
         .run(lease, WORK, isScheduled)
         .errors();
   }

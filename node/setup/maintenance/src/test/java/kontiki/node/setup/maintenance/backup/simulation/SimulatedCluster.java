@@ -3,7 +3,9 @@ package kontiki.node.setup.maintenance.backup.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +35,9 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.WorkloadCa;
 
 /**
  * Two nodes with their controllers, around the real code for backups. The first node is on the
@@ -53,6 +58,9 @@ final class SimulatedCluster implements NodeChannel {
 
   /** Runs before each call of a command, with the kind of the call. */
   Consumer<String> observer = _ -> {};
+
+  private static final byte[] SERVICE_ACCOUNT_KEY =
+      Pem.encode(WorkloadCa.generate(Instant.EPOCH).key()).getBytes(StandardCharsets.US_ASCII);
 
   /** The nodes that hold their lock for tasks. */
   private final Set<String> locked = new HashSet<>();
@@ -88,6 +96,10 @@ final class SimulatedCluster implements NodeChannel {
   MemoryHost newHost(String name) {
     MemoryHost host = new MemoryHost(clock, call -> beforeCall(name, call));
     host.install("restic", restic);
+    Path key = PkiDirectory.serviceAccountKey(SimulatedNode.LAYOUT.pki());
+    host.overwrite(
+        host.entry(host.directory(key.getParent()), key.getFileName().toString(), false),
+        SERVICE_ACCOUNT_KEY);
     return host;
   }
 

@@ -69,7 +69,7 @@ class VolumeChoicesTest {
     var settings =
         new BackupSettings(
             destination, "a passphrase", usual.backups(), 10, false, usual.snapshots(), 0, null);
-    settings.write(cluster.api);
+    cluster.context().settings().write(settings);
     var model = new BackupModel(cluster.restic);
     var tenants = new Tenants(cluster, new SplittableRandom(1));
     cluster.clock.advance(Duration.ofHours(1));
