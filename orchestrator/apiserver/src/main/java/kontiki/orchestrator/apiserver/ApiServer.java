@@ -64,9 +64,11 @@ public final class ApiServer implements AutoCloseable {
   private volatile boolean closed;
 
   private ApiServer(
-      ApiServerConfiguration configuration, Storage store, ServerCredentials identities)
+      ApiServerConfiguration configuration,
+      Storage store,
+      ServerCredentials identities,
+      InstantSource clock)
       throws IOException {
-    InstantSource clock = InstantSource.system();
     FlowControlDefaults flows = FlowControlDefaults.read();
     this.core = new RegistryComponents(configuration, store, identities, ready, clock);
     this.handlers = new HandlerComponents(configuration, core, identities, flows, clock);
@@ -93,6 +95,7 @@ public final class ApiServer implements AutoCloseable {
     AtomicReference<List<String>> fileProblems = new AtomicReference<>(List.of());
     FlowControlLoop.Maintenance maintenance =
         () -> {
+          core.secretHistory.sample();
           fileProblems.set(problems.get());
           UnreadableObjects.skipIfNeededBy(network::maintain);
           UnreadableObjects.skipIfNeededBy(flowObjects::maintain);
@@ -145,7 +148,13 @@ public final class ApiServer implements AutoCloseable {
    */
   public static ApiServer start(ApiServerConfiguration configuration, Storage storage)
       throws IOException {
-    ApiServer server = new ApiServer(configuration, storage, ServerCredentials.load(configuration));
+    return start(configuration, storage, InstantSource.system());
+  }
+
+  static ApiServer start(ApiServerConfiguration configuration, Storage storage, InstantSource clock)
+      throws IOException {
+    ApiServer server =
+        new ApiServer(configuration, storage, ServerCredentials.load(configuration), clock);
     server.core.feed.start();
     server.core.compactor.start();
     server.core.crdController.start();

@@ -33,11 +33,13 @@ import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
+import kontiki.orchestrator.apiserver.registry.HistoryScope;
 import kontiki.orchestrator.apiserver.registry.ObjectCountMetrics;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.SecretHistoryWindow;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
 import kontiki.orchestrator.apiserver.registry.ServiceCidrSource;
 import kontiki.orchestrator.apiserver.registry.ServiceStrategy;
@@ -66,6 +68,7 @@ final class RegistryComponents {
   final ReloadableAuthorizer authorizer;
   final AdmissionChain admission;
   final StorageCompactor compactor;
+  final SecretHistoryWindow secretHistory;
   final RequestMemoryBudget requestMemory;
   final ResourceRegistry registry;
   final PolicyTypeCheckController typeCheckController;
@@ -130,11 +133,16 @@ final class RegistryComponents {
     MemoryBudget memory = new MemoryBudget(heapBytes);
     this.limiter = new NamespaceLimiter(limits, feed, memory, clock);
     this.requestMemory = new RequestMemoryBudget(memory);
+    this.secretHistory = new SecretHistoryWindow(feed::revision, clock);
     this.registry =
         new ResourceRegistry(
             configuration.served(),
             resources,
-            new ObjectReader(storage, feed, access.resourceNamed("namespaces").cache(), authorizer),
+            new ObjectReader(
+                storage,
+                feed,
+                new HistoryScope.Sources(
+                    access.resourceNamed("namespaces").cache(), secretHistory, authorizer)),
             new ObjectWriter(storage, admission, requestMemory, limiter, clock, random),
             new ObjectDeleter(storage, admission, requestMemory, limiter, clock));
     EventArchiveSettings archive = configuration.eventArchive();

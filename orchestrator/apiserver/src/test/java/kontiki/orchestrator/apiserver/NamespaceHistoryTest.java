@@ -62,7 +62,7 @@ class NamespaceHistoryTest {
     return old;
   }
 
-  private static String continueToken(long revision, String start) {
+  static String continueToken(long revision, String start) {
     JsonObject token = JsonObject.of("v", "meta.k8s.io/v1", "rv", revision, "start", start);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token.toString().getBytes(UTF_8));
   }

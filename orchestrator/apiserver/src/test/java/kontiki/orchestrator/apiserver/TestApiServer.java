@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,21 @@ public final class TestApiServer implements AutoCloseable {
     ApiServerConfiguration configuration =
         configuration(pki, List.of(), services, encryption, authorization, access);
     return new TestApiServer(ApiServer.start(configuration, storage), pki, directory);
+  }
+
+  /** Starts a server whose time the test controls. */
+  public static TestApiServer withClock(
+      Path directory, PkiDirectory pki, Storage storage, InstantSource clock) throws IOException {
+    ApiServerConfiguration configuration =
+        configuration(
+            pki,
+            List.of(),
+            SERVICES,
+            ReloadableConfig.fixed(EncryptionSettings.NONE),
+            ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
+            DEFAULT_ACCESS);
+    return new TestApiServer(ApiServer.start(configuration, storage, clock), pki, directory)
+        .ready();
   }
 
   /** Starts a server from a command line. The flags are added to those that it needs. */

@@ -192,7 +192,7 @@ final class ApiWatchRequestHandler {
               case VISIBLE -> send(out, change);
               case UNRELATED -> {}
               // Skipping it would leave the client with stale objects.
-              case BEFORE_CREATION -> throw tooOld(lastSent, change.revision());
+              case TOO_OLD -> throw tooOld(lastSent, change.revision());
               // The client watches again, and is authorized for the new namespace.
               case AFTER_DELETION -> {
                 out.flush();

@@ -53,8 +53,11 @@ final class ListPageReader {
   }
 
   ObjectList read(Predicate<CachedObject> filter, HistoryScope scope) {
-    scope.checkList(revision);
     String start = start();
+    if (scope.hidesSecretsAt(revision)) {
+      throw ApiErrors.expiredContinue(new ContinueToken(0, start, null).encode());
+    }
+    scope.checkList(revision);
     boolean hasMore;
     try {
       do {

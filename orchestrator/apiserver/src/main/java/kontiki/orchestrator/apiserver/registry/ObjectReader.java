@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
@@ -36,13 +35,10 @@ public final class ObjectReader {
 
   private final Storage storage;
   private final WatchCacheUpdater feed;
-  private final WatchCache namespaces;
-  private final Authorizer authorizer;
+  private final HistoryScope.Sources history;
 
-  public ObjectReader(
-      Storage storage, WatchCacheUpdater feed, WatchCache namespaces, Authorizer authorizer) {
-    this.namespaces = namespaces;
-    this.authorizer = authorizer;
+  public ObjectReader(Storage storage, WatchCacheUpdater feed, HistoryScope.Sources history) {
+    this.history = history;
     this.storage = storage;
     this.feed = feed;
   }
@@ -121,11 +117,11 @@ public final class ObjectReader {
    * @param name the only name that the watch selects; empty for any
    */
   public HistoryScope watchScope(ResourceCall call, String name) {
-    return new HistoryScope(namespaces, authorizer, call, "watch", name);
+    return new HistoryScope(history, call, "watch", name);
   }
 
   private HistoryScope listScope(ResourceCall call, ListOptions options) {
-    return new HistoryScope(namespaces, authorizer, call, "list", options.name());
+    return new HistoryScope(history, call, "list", options.name());
   }
 
   public ObjectList list(ResourceCall call, ListOptions options, Predicate<CachedObject> filter)

@@ -179,10 +179,21 @@ public final class ApiErrors {
 
   /** A list asks for a revision that is older than its namespace. */
   public static StatusException beforeNamespace(String namespace) {
-    String message =
-        "The resourceVersion for the provided list is too old: the namespace \"%s\" did not exist yet."
-            .formatted(namespace);
-    JsonObject cause = JsonObject.of("reason", "BeforeNamespaceCreation", "message", message);
+    return listTooOld(
+        "BeforeNamespaceCreation", "the namespace \"%s\" did not exist yet.".formatted(namespace));
+  }
+
+  /** A list asks for Secrets at a revision that needs the verb {@code history}. */
+  public static StatusException secretHistory() {
+    return listTooOld(
+        "SecretHistory",
+        "reading Secrets from more than a few minutes ago needs the ClusterRole"
+            + " kontiki:secret-history.");
+  }
+
+  private static StatusException listTooOld(String reason, String explanation) {
+    String message = "The resourceVersion for the provided list is too old: " + explanation;
+    JsonObject cause = JsonObject.of("reason", reason, "message", message);
     return new StatusException(
         410, "Expired", message, JsonObject.of("causes", JsonArray.of(cause)));
   }

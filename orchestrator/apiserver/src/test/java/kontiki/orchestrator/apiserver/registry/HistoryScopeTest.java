@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +79,10 @@ class HistoryScopeTest {
     start(List.of(secrets.cache()));
     deliver(create(NAMESPACE));
     return new HistoryScope(
-        namespaces,
-        _ -> new AuthorizationDecision.NoOpinion(""),
+        new HistoryScope.Sources(
+            namespaces,
+            new SecretHistoryWindow(() -> 1, InstantSource.system()),
+            _ -> new AuthorizationDecision.NoOpinion("")),
         ResourceCall.internal(secrets, "shop", ""),
         "watch",
         "");

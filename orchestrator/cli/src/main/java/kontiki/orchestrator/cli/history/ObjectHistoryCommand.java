@@ -94,9 +94,7 @@ public final class ObjectHistoryCommand extends AbstractCtlCommand {
     JsonObject version =
         current
             .or(() -> versions.lastDeletion().map(PastObjectVersionReader.Deletion::lastVersion))
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    versions.title() + " not found, now or in any retained revision"));
+            .orElseThrow(() -> new IllegalArgumentException(versions.notFoundMessage()));
     if (current.isEmpty()) {
       entries.add(
           new Entry(
@@ -113,6 +111,9 @@ public final class ObjectHistoryCommand extends AbstractCtlCommand {
       } catch (ApiException e) {
         if (PastObjectVersionReader.isBeforeNamespace(e)) {
           return "The history starts when the namespace was created.";
+        }
+        if (PastObjectVersionReader.isSecretHistory(e)) {
+          return PastObjectVersionReader.SECRET_HISTORY_HINT + ".";
         }
         if (e.isGone()) {
           return "The history before revision "

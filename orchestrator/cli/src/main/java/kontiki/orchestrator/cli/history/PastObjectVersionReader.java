@@ -17,7 +17,7 @@ import kontiki.orchestrator.logs.EventQuery;
 /**
  * Reads past versions of an object by listing at an exact resourceVersion, which any user with list
  * permission can do. The API server's {@code --etcd-compaction-interval} determines how much
- * history is available. Thread-safe.
+ * history is available. Secrets need the verb {@code history} too. Thread-safe.
  */
 public record PastObjectVersionReader(
     CtlApiConnection session, ResourceDiscovery.Resource resource, String namespace, String name) {
@@ -31,6 +31,10 @@ public record PastObjectVersionReader(
           "managedFields",
           "resourceVersion",
           "uid");
+
+  public static final String SECRET_HISTORY_HINT =
+      "Reading Secrets from more than a few minutes ago needs the ClusterRole"
+          + " kontiki:secret-history";
 
   private static final int MAX_WATCH_ATTEMPTS = 8;
   private static final int MAX_EVENT_REVISIONS = 5;
@@ -56,6 +60,15 @@ public record PastObjectVersionReader(
   /** Returns the object's type and name, for messages. */
   String title() {
     return resource.qualified() + "/" + name;
+  }
+
+  /** Returns the message for an object that does not exist, and whose deletion was not found. */
+  String notFoundMessage() {
+    return title()
+        + " not found, now or in any retained revision"
+        + (resource.qualified().equals("secret")
+            ? " that you may read. " + SECRET_HISTORY_HINT
+            : "");
   }
 
   private String selector() {
@@ -127,6 +140,10 @@ public record PastObjectVersionReader(
                 + revision
                 + " is from before the namespace was created: reading it needs cluster-wide access",
             e);
+      }
+      if (isSecretHistory(e)) {
+        throw new IllegalArgumentException(
+            "cannot read revision " + revision + ". " + SECRET_HISTORY_HINT, e);
       }
       if (e.isGone()) {
         throw new IllegalArgumentException(
@@ -251,11 +268,20 @@ public record PastObjectVersionReader(
 
   /** Returns whether a list failed because its revision is older than the namespace. */
   public static boolean isBeforeNamespace(ApiException failure) {
+    return hasCause(failure, "BeforeNamespaceCreation");
+  }
+
+  /** Returns whether a list failed because the user may not read Secrets of that age. */
+  public static boolean isSecretHistory(ApiException failure) {
+    return hasCause(failure, "SecretHistory");
+  }
+
+  private static boolean hasCause(ApiException failure, String reason) {
     var status = failure.status();
     return status != null
         && status.getDetails() != null
         && status.getDetails().getCauses().stream()
-            .anyMatch(cause -> "BeforeNamespaceCreation".equals(cause.getReason()));
+            .anyMatch(cause -> reason.equals(cause.getReason()));
   }
 
   /** Returns the oldest revision that can be read. It lists a name that no object can have. */

@@ -17,6 +17,7 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.cli.history.ObjectWrite;
 import kontiki.orchestrator.cli.history.PastObjectVersionReader;
+import kontiki.orchestrator.client.ApiException;
 
 /**
  * Reads the versions that objects had in a range of time. They come from the datastore, so a
@@ -135,7 +136,23 @@ final class VersionRangeReader {
                 .formatted(last.get("kind"), last.at("metadata", "name"), lastWrite(version)));
         break;
       }
-      JsonObject before = past.at(PastObjectVersionReader.revision(version) - 1).orElse(null);
+      JsonObject before;
+      try {
+        before = past.at(PastObjectVersionReader.revision(version) - 1).orElse(null);
+      } catch (ApiException e) {
+        if (!PastObjectVersionReader.isSecretHistory(e)) {
+          throw e;
+        }
+        if (!lastWrite(version).isBefore(range.since())) {
+          gaps.add(
+              "Secret/%s was read back only to %s. %s"
+                  .formatted(
+                      past.name(),
+                      lastWrite(version),
+                      PastObjectVersionReader.SECRET_HISTORY_HINT));
+        }
+        break;
+      }
       if (before == null) {
         return new ObjectVersions(versions.reversed(), true, deletionInRange);
       }

@@ -160,7 +160,7 @@ final class NamespaceTimeline {
     Thread thread =
         Thread.ofVirtual()
             .name("timeline-" + resource.plural())
-            .start(() -> follow(range, writes, caughtUp));
+            .start(() -> follow(resource, range, writes, caughtUp));
     return new Follower(writes, thread, caughtUp, polled);
   }
 
@@ -169,8 +169,14 @@ final class NamespaceTimeline {
         && !(follower.caughtUp().exceptionNow() instanceof ApiException e && e.code() == 0);
   }
 
-  private void follow(Retained range, ResourceWrites writes, CompletableFuture<Boolean> caughtUp) {
+  private void follow(
+      Resource resource,
+      Retained shared,
+      ResourceWrites writes,
+      CompletableFuture<Boolean> caughtUp) {
     try {
+      // The user may be allowed to read less of the history of Secrets.
+      Retained range = resource.qualified().equals("secret") ? findRetained(resource) : shared;
       writes.readPast(range.oldest(), range.current());
       caughtUp.complete(true);
       while (cluster.clock().instant().isBefore(polled.plus(IDLE_TIMEOUT))) {
