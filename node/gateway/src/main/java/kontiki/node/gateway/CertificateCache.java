@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.ListenerGroup;
 import kontiki.node.gateway.gatewayapi.TlsSecretState;
@@ -45,17 +44,23 @@ final class CertificateCache {
   private record Entry(
       String version, Optional<ValidKeyPair> lastValid, Optional<String> problem) {}
 
+  /** Looks up Secrets by {@code namespace/name}. */
+  interface Source {
+    Optional<Secret> find(String key);
+
+    /** Returns why a Secret that {@link #find} did not return may exist nevertheless. */
+    default Optional<String> whyUnknown(String key) {
+      return Optional.empty();
+    }
+  }
+
   private final SslContext fallback;
-  private final Function<String, Optional<Secret>> secrets;
+  private final Source secrets;
   private final Map<String, Entry> entries = new HashMap<>();
   private final Set<ListenerGroup.TlsSettings> used = new HashSet<>();
 
-  /**
-   * Generates the untrusted fallback certificate for hosts that have no certificate.
-   *
-   * @param secrets looks up a Secret by {@code namespace/name}
-   */
-  CertificateCache(Instant now, Function<String, Optional<Secret>> secrets) {
+  /** Generates the untrusted fallback certificate for hosts that have no certificate. */
+  CertificateCache(Instant now, Source secrets) {
     SelfSignedCertificates.Pair pair =
         SelfSignedCertificates.generate(
             CertificateSet.API_SERVER, List.of("no-certificate-for-this-host"), now);
@@ -86,7 +91,7 @@ final class CertificateCache {
         IngressProblem problem =
             new IngressProblem(IngressProblem.Reason.INVALID_CERTIFICATE, entry.problem.get());
         bySecret.put(name, problem);
-        secrets.apply(name).ifPresent(secret -> all.add(new ObjectProblem(secret, problem)));
+        secrets.find(name).ifPresent(secret -> all.add(new ObjectProblem(secret, problem)));
       }
     });
     for (Ingress ingress : ingresses) {
@@ -163,9 +168,13 @@ final class CertificateCache {
 
   private Entry entry(String name) {
     used.add(new ListenerGroup.TlsSettings(name));
-    Optional<Secret> secret = secrets.apply(name);
+    Optional<Secret> secret = secrets.find(name);
+    Optional<String> unknown = secret.isEmpty() ? secrets.whyUnknown(name) : Optional.empty();
     String version =
-        secret.map(one -> String.valueOf(one.getMetadata().getResourceVersion())).orElse("");
+        secret
+            .map(one -> String.valueOf(one.getMetadata().getResourceVersion()))
+            .or(() -> unknown)
+            .orElse("");
     Entry before = entries.get(name);
     if (before != null && before.version.equals(version)) {
       return before;
@@ -178,7 +187,9 @@ final class CertificateCache {
       // Parsers throw many kinds of exception, and none may affect other Secrets.
       Optional<ValidKeyPair> last = before == null ? Optional.empty() : before.lastValid;
       String problem =
-          describe(name, invalid)
+          unknown
+                  .map(why -> "Secret " + name + " is not loaded: " + why)
+                  .orElseGet(() -> describe(name, invalid))
               + (last.isPresent() ? "; its last valid certificate stays in use" : "");
       LOG.warn("invalid certificate secret={} reason=\"{}\"", name, problem);
       entry = new Entry(version, last, Optional.of(problem));

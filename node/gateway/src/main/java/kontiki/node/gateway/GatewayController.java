@@ -2,7 +2,6 @@ package kontiki.node.gateway;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
@@ -32,6 +31,7 @@ import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.NginxConfigMaps;
 import kontiki.node.gateway.objects.ObjectProblem;
+import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteTable;
@@ -69,7 +69,7 @@ final class GatewayController implements AutoCloseable {
   private final Informer<ConfigMap> nginxConfigMaps;
   private final Informer<Service> services;
   private final Informer<EndpointSlice> slices;
-  private final Informer<Secret> secrets;
+  private final TlsSecretLoader secrets;
   private final WorkLoop<String> loop;
   private final CertificateCache certificateCache;
   private final GatewayApiInformers gateways;
@@ -111,7 +111,7 @@ final class GatewayController implements AutoCloseable {
     services = addInformer(Service.class, ListOptions.ALL);
     slices =
         addInformer(EndpointSlice.class, ListOptions.ALL).transform(EndpointSliceTrimmer::trim);
-    secrets = addInformer(Secret.class, ListOptions.fields("type=kubernetes.io/tls"));
+    secrets = new TlsSecretLoader(new SecretWatcher(api, clock, this::configure), clock);
     gateways = new GatewayApiInformers(api, clock, events, this::scheduleRefresh);
     cas = new GatewayCaBundlePoller(api, clock, this::scheduleRefresh);
     statuses = new GatewayApiStatusWriter(api, clock);
@@ -127,13 +127,16 @@ final class GatewayController implements AutoCloseable {
                 own,
                 events,
                 clock));
-    certificateCache = new CertificateCache(clock.instant(), secrets.store()::get);
+    certificateCache = new CertificateCache(clock.instant(), secrets);
     certificates = certificateCache.fallbackOnly();
   }
 
   private <T extends HasMetadata> Informer<T> addInformer(Class<T> type, ListOptions selectors) {
-    return informers
-        .add(type, selectors)
+    return configure(informers.add(type, selectors));
+  }
+
+  private <T extends HasMetadata> Informer<T> configure(Informer<T> informer) {
+    return informer
         .withinProcessBudget(events)
         .handler(ResourceHandler.each(object -> scheduleRefresh()));
   }
@@ -215,9 +218,11 @@ final class GatewayController implements AutoCloseable {
             isComplete,
             history ->
                 translator.translate(backends, IngressHostReader.claims(served, own), history));
+    Map<HostPattern, String> ingressSecrets =
+        IngressHostReader.certificates(served, translation.owners());
+    secrets.load(ingressSecrets.values());
     SniCertificateSelector selector =
-        certificateCache.selectorFor(
-            translation.shared(), IngressHostReader.certificates(served, translation.owners()));
+        certificateCache.selectorFor(translation.shared(), ingressSecrets);
     List<RouteEntry> routes =
         ingressRoutes.plan(all, own, translation.owners(), backends, problems(served, objects));
     router = translation.shared().router(routes);
@@ -230,6 +235,10 @@ final class GatewayController implements AutoCloseable {
     statuses.write(translation.statuses());
     ingressStatuses.publish(served);
     certificateCache.dropUnused();
+    if (secrets.endRound()) {
+      // No handler is called when a Secret turns out not to exist.
+      loop.queue().addAfter(ROUTES, LOAD_RETRY);
+    }
     hasSynced = true;
     LOG.debug(
         "built route table ingresses={} routes={} micros={}",
@@ -299,6 +308,7 @@ final class GatewayController implements AutoCloseable {
     events.close();
     loop.close();
     ingressRoutes.close();
+    secrets.close();
     informers.close();
   }
 }

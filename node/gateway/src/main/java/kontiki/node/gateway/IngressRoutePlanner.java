@@ -14,20 +14,26 @@ import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.ResourceHandler;
 
 /** Builds the routes of Ingresses, watches the Secrets they need, and reports their problems. */
 final class IngressRoutePlanner implements AutoCloseable {
   /** No handler is called when a Secret turns out not to exist, so its informer is polled. */
   private static final Duration LOADING_POLL_INTERVAL = Duration.ofMillis(500);
 
-  private final AuthSecretWatcher secrets;
+  private final SecretWatcher secrets;
   private final IngressEventReporter events;
   private final Consumer<Duration> requeueAfter;
 
   /** {@code requeueAfter} schedules another {@link #plan}, and may be called from any thread. */
   IngressRoutePlanner(
       ApiClient api, Events events, InstantSource clock, Consumer<Duration> requeueAfter) {
-    this.secrets = new AuthSecretWatcher(api, clock, () -> requeueAfter.accept(Duration.ZERO));
+    this.secrets =
+        new SecretWatcher(
+            api,
+            clock,
+            informer ->
+                informer.handler(ResourceHandler.each(_ -> requeueAfter.accept(Duration.ZERO))));
     this.events = new IngressEventReporter(events, clock);
     this.requeueAfter = requeueAfter;
   }

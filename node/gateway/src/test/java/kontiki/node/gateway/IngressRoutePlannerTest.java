@@ -19,6 +19,7 @@ import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Test;
@@ -73,8 +74,11 @@ class IngressRoutePlannerTest implements Events {
             .endMetadata()
             .build());
     Semaphore changes = new Semaphore(0);
-    try (AuthSecretWatcher watcher =
-        new AuthSecretWatcher(api, InstantSource.system(), changes::release)) {
+    try (SecretWatcher watcher =
+        new SecretWatcher(
+            api,
+            InstantSource.system(),
+            informer -> informer.handler(ResourceHandler.each(_ -> changes.release())))) {
       watcher.get("default/users");
       changes.acquire();
       secrets.delete("users", DeleteOptions.DEFAULT);

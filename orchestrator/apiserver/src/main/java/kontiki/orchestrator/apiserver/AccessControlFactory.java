@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationWebhook;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
@@ -11,13 +12,16 @@ import kontiki.orchestrator.apiserver.authorization.NodeAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.NodeObjectGraph;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer.Chain;
+import kontiki.orchestrator.apiserver.authorization.RouteSecretAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.transport.EgressRoute;
 
 /** Builds the authorizer chain, in execution order. */
-record AccessControlFactory(List<StoredResource> resources, Storage storage) {
+record AccessControlFactory(
+    List<StoredResource> resources, Storage storage, Supplier<ResourceRegistry> registry) {
 
   /** Returns a resource by its qualified name, such as {@code leases.coordination.k8s.io}. */
   StoredResource resourceNamed(String groupResource) {
@@ -61,7 +65,14 @@ record AccessControlFactory(List<StoredResource> resources, Storage storage) {
           switch (config) {
             case AuthorizationMode.NODE ->
                 new NodeAuthorizer(nodeGraph(), policy.clusterRole("system:node"));
-            case AuthorizationMode.RBAC -> rbac;
+            case AuthorizationMode.RBAC ->
+                Authorizer.union(
+                    List.of(
+                        rbac,
+                        new RouteSecretAuthorizer(
+                            rbac,
+                            (resource, namespace) ->
+                                registry.get().cachedObjects(resource, namespace))));
             case AuthorizationMode.ALWAYS_ALLOW -> Authorizer.alwaysAllow();
             case AuthorizationWebhook webhook -> new WebhookAuthorizer(webhook.settings(), route);
           });

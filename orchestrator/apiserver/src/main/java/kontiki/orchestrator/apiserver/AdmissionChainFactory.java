@@ -34,6 +34,7 @@ import kontiki.orchestrator.apiserver.admission.PvcResizeAdmission;
 import kontiki.orchestrator.apiserver.admission.RbacEscalationAdmission;
 import kontiki.orchestrator.apiserver.admission.ResourceClaimStatusAdmission;
 import kontiki.orchestrator.apiserver.admission.RestoreAdmission;
+import kontiki.orchestrator.apiserver.admission.RouteSecretAdmission;
 import kontiki.orchestrator.apiserver.admission.RuntimeClassAdmission;
 import kontiki.orchestrator.apiserver.admission.ServiceAccountAdmission;
 import kontiki.orchestrator.apiserver.admission.StorageObjectInUseProtection;
@@ -143,6 +144,7 @@ final class AdmissionChainFactory {
     // These are part of authorization, so no flag disables them.
     plugins.add(new CreateOnUpdateAdmission(authorizer));
     plugins.add(new RestoreAdmission(authorizer));
+    plugins.add(new RouteSecretAdmission(authorizer));
     plugins.add(new DeviceAdminAccessAdmission(lookup("namespaces")));
     plugins.add(new ResourceClaimStatusAdmission(authorizer));
     plugins.add(

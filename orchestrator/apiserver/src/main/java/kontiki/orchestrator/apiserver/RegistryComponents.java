@@ -102,7 +102,7 @@ final class RegistryComponents {
     this.feed =
         new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
     this.decryptionRetrier = new DecryptionRetrier(storage, feed);
-    this.access = new AccessControlFactory(resources, storage);
+    this.access = new AccessControlFactory(resources, storage, this::registry);
     ServiceResolver addresses = new ServiceResolver(access.resourceNamed("services"));
     this.egress = configuration.egress();
     this.webhookClient = new WebhookClient(addresses, egress);

@@ -26,6 +26,7 @@ class AdmissionOrderTest {
       List.of(
           "CreateOnUpdateAdmission",
           "RestoreAdmission",
+          "RouteSecretAdmission",
           "UnreadableRuleAdmission",
           "DeviceAdminAccessAdmission",
           "ResourceClaimStatusAdmission",
@@ -66,7 +67,10 @@ class AdmissionOrderTest {
         new AccessControlFactory(
             ResourceRegistry.stored(
                 ResourceCatalog.builtin(), BuiltinStrategies.all(ResourceStrategy.DEFAULT)),
-            new MemoryStorage());
+            new MemoryStorage(),
+            () -> {
+              throw new AssertionError("building the chain needs no registry");
+            });
     try (WebhookClient callouts =
         new WebhookClient(
             new ServiceResolver(rules.resourceNamed("services")), EgressSelector.DIRECT)) {

@@ -131,7 +131,20 @@ public final class SystemObjectsInitializer {
   private static boolean isUpToDate(JsonObject existing, JsonObject desired) {
     return ObjectMetadataAccessor.annotation(existing, AUTOUPDATE).equals("false")
         || (missingRules(existing, desired).isEmpty()
-            && missingSubjects(existing, desired).isEmpty());
+            && missingSubjects(existing, desired).isEmpty()
+            && obsoleteRules(existing).isEmpty());
+  }
+
+  /** Before 2.0.0, the gateway could read all Secrets. */
+  private static List<JsonObject> obsoleteRules(JsonObject existing) {
+    return existing.objects("rules").stream()
+        .filter(rule ->
+            ObjectMetadataAccessor.name(existing).equals("kontiki:gateway")
+                && ObjectMetadataAccessor.namespace(existing).isEmpty()
+                && RbacRule.of(rule).verbs().equals(List.of("list", "watch"))
+                && RbacRule.of(rule).resources().contains("secrets")
+                && RbacRule.of(rule).resourceNames().isEmpty())
+        .toList();
   }
 
   /** An aggregated role gets its rules from a controller instead. */
@@ -150,6 +163,15 @@ public final class SystemObjectsInitializer {
   }
 
   private static JsonObject merge(JsonObject existing, JsonObject desired) {
+    List<JsonObject> obsolete = obsoleteRules(existing);
+    if (!obsolete.isEmpty()) {
+      existing.put(
+          "rules",
+          JsonArray.copyOf(
+              existing.objects("rules").stream()
+                  .filter(rule -> !obsolete.contains(rule))
+                  .toList()));
+    }
     missingRules(existing, desired)
         .forEach(rule -> existing.ensureList("rules").append(rule.toObject()));
     missingSubjects(existing, desired)

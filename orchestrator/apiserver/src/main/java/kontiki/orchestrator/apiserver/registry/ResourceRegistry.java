@@ -9,6 +9,7 @@ import java.util.Map;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,19 @@ public final class ResourceRegistry {
 
   public WatchCache cache(String groupResource) {
     return resource(groupResource).cache();
+  }
+
+  /**
+   * Returns the cached objects of a resource, or none if its CRD does not exist.
+   *
+   * @param namespace empty for all
+   */
+  public List<CachedObject> cachedObjects(String groupResource, String namespace) {
+    StoredResource stored =
+        resources.getOrDefault(groupResource, served.custom().get(groupResource));
+    return stored == null
+        ? List.of()
+        : stored.cache().snapshot(namespace.isEmpty() ? "" : namespace + "/").objects();
   }
 
   public ObjectReader reader() {

@@ -1,35 +1,40 @@
 package kontiki.node.gateway;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Watches each Secret that an Ingress references for basic authentication, so that the gateway need
- * not cache all Secrets of the cluster. Not thread-safe, except for {@link #close}.
+ * Watches each Secret that is asked for by its name, because the gateway may read only those that
+ * its routes refer to. Not thread-safe, except for {@link #close}.
  */
-final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
+final class SecretWatcher implements AuthSecrets, AutoCloseable {
   private final ApiClient api;
   private final InstantSource clock;
-  private final Runnable onChange;
+  private final UnaryOperator<Informer<Secret>> configure;
   private final Map<String, Informer<Secret>> informers = new ConcurrentHashMap<>();
   private final Set<String> used = new HashSet<>();
   private boolean isLoading;
 
-  AuthSecretWatcher(ApiClient api, InstantSource clock, Runnable onChange) {
+  /**
+   * @param configure adds the handlers to each informer
+   */
+  SecretWatcher(ApiClient api, InstantSource clock, UnaryOperator<Informer<Secret>> configure) {
     this.api = api;
     this.clock = clock;
-    this.onChange = onChange;
+    this.configure = configure;
   }
 
   @Override
@@ -43,18 +48,32 @@ final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
     return new State.Loading();
   }
 
+  /** Starts to watch a Secret. Returns false if it is watched already. */
+  boolean start(String key) {
+    used.add(key);
+    boolean isNew = !informers.containsKey(key);
+    informers.computeIfAbsent(key, this::watch);
+    return isNew;
+  }
+
+  /** Waits until a Secret that was asked for has been loaded, or the timeout has passed. */
+  void awaitLoaded(String key, Duration timeout) throws InterruptedException {
+    Objects.requireNonNull(informers.get(key)).awaitSync(timeout);
+  }
+
   private Informer<Secret> watch(String key) {
-    return new Informer<>(
-            api.resource(Secret.class).inNamespace(Store.namespaceOf(key)),
-            ListOptions.fields("metadata.name=" + Store.nameOf(key)),
-            clock,
-            RandomGenerator.getDefault())
-        .handler(ResourceHandler.each(secret -> onChange.run()))
+    return configure
+        .apply(
+            new Informer<>(
+                api.resource(Secret.class).inNamespace(Store.namespaceOf(key)),
+                ListOptions.fields("metadata.name=" + Store.nameOf(key)),
+                clock,
+                RandomGenerator.getDefault()))
         .start();
   }
 
   /**
-   * Stops watching the Secrets that no Ingress has used since the last call.
+   * Stops watching the Secrets that were not asked for since the last call.
    *
    * @return whether any Secret in use was still loading
    */
