@@ -182,7 +182,7 @@ public final class TestClient implements AutoCloseable {
   }
 
   /** Starts a watch as this client's user, and returns its events. Close the stream to stop it. */
-  Stream<JsonObject> openWatch(String path) throws IOException, InterruptedException {
+  public Stream<JsonObject> openWatch(String path) throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path + "&timeoutSeconds=" + WATCH_SECONDS));
     impersonate(request);

@@ -3,9 +3,13 @@ package kontiki.integration.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,21 +19,28 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
+import kontiki.node.setup.maintenance.backup.BackupSettingsSecret;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.DirectVolumes;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.Manifest;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.problems.checks.BackupProblem;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.WorkloadCa;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Several control planes share one schedule. */
 @ExtendWith(SharedControlPlaneExtension.class)
@@ -76,6 +87,55 @@ class BackupScheduleTest {
 
       assertThat(claims(status, NOON)).as("after the clock was set back").isZero();
       assertThat(claims(status, NOON.plus(Duration.ofDays(1)))).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void settingsThatRelease110StoredInClearAreEncryptedAndKept(
+      TestControlPlane cluster, @TempDir Path other) throws Exception {
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
+      String secrets = ClusterApi.in("kube-system", "secrets");
+      String name = "kontiki-backup-settings";
+      String json =
+          """
+          {"destination":{"location":"/mnt/backups","environment":{},"caPem":"","workerEnvironment":{}},
+           "passphrase":"a passphrase","backups":{"cron":"0 3 * * *","keep":7},"maxPauseSeconds":10,"images":false,
+           "snapshots":{"cron":"@every 12h","keep":5},"snapshotBudgetBytes":1,"namespaceLimits":{"seconds":14400,"bytes":0}}
+          """;
+      String clear = Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8));
+      api.apply(
+          secrets,
+          JsonObject.of(
+              "apiVersion",
+              "v1",
+              "kind",
+              "Secret",
+              "metadata",
+              JsonObject.of("name", name),
+              "data",
+              JsonObject.of("value.json", clear)));
+      var layout = new ClusterDataDirLayout(cluster.pki().root().getParent());
+      var secret = new BackupSettingsSecret(new LocalHost(), layout, api);
+      assertThat(secret.read()).isEqualTo(NIGHTLY);
+
+      secret.encryptIfClear();
+      JsonObject encrypted = api.get(secrets + "/" + name);
+      assertThat(encrypted.toString()).doesNotContain(clear);
+      assertThat(secret.read()).isEqualTo(NIGHTLY);
+
+      var otherLayout = new ClusterDataDirLayout(other);
+      Files.writeString(
+          PkiDirectory.empty(otherLayout.pki()).serviceAccountKey(),
+          Pem.encode(WorkloadCa.generate(NOON).key()));
+      assertThatThrownBy(
+              new BackupSettingsSecret(new LocalHost(), otherLayout, api)::encryptIfClear)
+          .hasMessageContaining("from another cluster");
+      secret.encryptIfClear();
+      assertThat(api.get(secrets + "/" + name)).isEqualTo(encrypted);
+
+      secret.write(BackupSettings.DEFAULT);
+      assertThat(secret.read()).isEqualTo(BackupSettings.DEFAULT);
     }
   }
 

@@ -6,13 +6,22 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicReference;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.KubectlRunner;
 import kontiki.orchestrator.apiserver.TenantFixture;
+import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.dashboard.cluster.Target;
+import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests ctl and the dashboard in a namespace whose name an earlier namespace had. */
 class NamespaceHistoryClientsTest extends DashboardChangesFixture {
@@ -68,6 +77,67 @@ class NamespaceHistoryClientsTest extends DashboardChangesFixture {
       }
       ctl(bob, "-n shop undo secret/own --to=" + own).ok().outputContains("recreated");
     }
+  }
+
+  @Test
+  void oldVersionsOfASecretNeedTheRoleThatTheClientsName(@TempDir Path own) throws Exception {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+    InstantSource clock = new MonotonicClock.Pair(InstantSource.system(), now::get);
+    try (TestApiServer timed =
+            TestApiServer.withClock(own, server.pki(), new MemoryStorage(), clock);
+        TestClient client = new TestClient(timed)) {
+      TenantFixture tenants = new TenantFixture(client);
+      tenants.create("shop", "alice");
+      long old = tenants.write("shop", "db", "earlier");
+      tenants.write("shop", "db", "current");
+      tenants.write("shop", "gone", "earlier");
+      client.delete("/api/v1/namespaces/shop/secrets/gone").ok();
+      String pod =
+          "{'metadata':{'name':'web'},'spec':{'containers':[{'name':'c','image':'i','envFrom':[{'secretRef':{'name':'db'}}]}]}}";
+      client
+          .post("/api/v1/namespaces/shop/serviceaccounts", "{'metadata':{'name':'default'}}")
+          .ok();
+      client.awaitCaches();
+      client.post("/api/v1/namespaces/shop/pods", pod).ok();
+      bind(client, "system:aggregate-to-view");
+      bind(client, "system:aggregate-to-edit");
+      now.set(Instant.EPOCH.plus(Duration.ofMinutes(10)));
+      String request = "{'apiVersion':'authentication.k8s.io/v1','kind':'TokenRequest','spec':{}}";
+      String token =
+          client
+              .post("/api/v1/namespaces/shop/serviceaccounts/default/token", request)
+              .ok()
+              .stringAt("status", "token");
+      Path user = timed.kubeconfig(CertificateSet.API_SERVER, "admin");
+      Files.writeString(
+          user,
+          Files.readString(user)
+              .replaceFirst("client-certificate: .*\\s+client-key: .*", "token: " + token));
+
+      String role = "kontiki:secret-history";
+      ctl(user, "-n shop history secret/db").ok().outputContains(role);
+      ctl(user, "-n shop history secret/gone").fails().outputContains(role);
+      ctl(user, "-n shop undo secret/db --to=" + old).fails().outputContains(role);
+      ctl(user, "-n shop timeline pod/web").ok().outputContains(role);
+      tenants.write("shop", "db", "newest");
+      try (DashboardClient dashboard = new DashboardClient(user)) {
+        assertThat(summaries(dashboard.get("timeline?namespace=shop")))
+            .containsOnlyOnce("changed db")
+            .contains("created web")
+            .doesNotContain("created db", "deleted gone");
+      }
+
+      bind(client, role);
+      ctl(user, "-n shop undo secret/db --to=" + old).ok();
+    }
+  }
+
+  private static void bind(TestClient client, String role) throws Exception {
+    String binding =
+        "{'metadata':{'name':'%1$s'},'roleRef':{'kind':'ClusterRole','name':'%1$s'},'subjects':[{'kind':'ServiceAccount','name':'default'}]}"
+            .formatted(role);
+    client.post("/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings", binding).ok();
+    client.awaitCaches();
   }
 
   @Test
