@@ -29,6 +29,7 @@ import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.DirectVolumes;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.Manifest;
+import kontiki.node.setup.maintenance.backup.NodeTask;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -119,7 +120,20 @@ class BackupScheduleTest {
       var secret = new BackupSettingsSecret(new LocalHost(), layout, api);
       assertThat(secret.read()).isEqualTo(NIGHTLY);
 
+      String task = "kontiki-backup-task-killed";
+      byte[] taskJson =
+          kontiki.orchestrator.client.Json.write(
+              new NodeTask(NIGHTLY.requireDestination(), "beta", "password", null, null));
+      api.create(
+          secrets,
+          JsonObject.of(
+              "metadata",
+              JsonObject.of("name", task),
+              "data",
+              JsonObject.of("value.json", Base64.getEncoder().encodeToString(taskJson))));
+
       secret.encryptIfClear();
+      assertThat(api.find(secrets, task)).isEmpty();
       JsonObject encrypted = api.get(secrets + "/" + name);
       assertThat(encrypted.toString()).doesNotContain(clear);
       assertThat(secret.read()).isEqualTo(NIGHTLY);

@@ -83,7 +83,6 @@ public final class BackupScheduler {
     try {
       BackupSuspension.publish(host, spec.layout(), api);
       BackupSettingsSecret secret = new BackupSettingsSecret(host, spec.layout(), api);
-      secret.encryptIfClear();
       BackupSettings settings = secret.read();
       Instant now = clock.instant();
       if (isSnapshotDue(settings, now)) {
@@ -94,6 +93,8 @@ public final class BackupScheduler {
       }
       new LastBackupFile(spec.layout()).update(api);
       ReplacedState.deleteExpired(spec.layout(), now);
+      // This is last, so that a refused write stops no backup.
+      secret.encryptIfClear();
       return "";
     } catch (IOException | ApiException | PkiException | UncheckedIOException failed) {
       return String.valueOf(failed.getMessage());

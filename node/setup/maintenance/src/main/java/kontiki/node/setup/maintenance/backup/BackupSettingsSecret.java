@@ -40,6 +40,7 @@ public record BackupSettingsSecret(Host host, ClusterDataDirLayout layout, Clust
     SecretCipher cipher = cipher();
     if (SystemObjects.decrypt(secret.get(), cipher).isEmpty()) {
       JsonObject data = SystemObjects.encrypt(parse(secret.get(), cipher), cipher);
+      NodeTaskChannel.deleteClearTasks(api);
       SystemObjects.mergeIfUnchanged(
           api, SystemObjects.SECRETS, secret.get(), JsonObject.of("data", data));
     }

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +57,7 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
   private static final Duration EXTRA_TIME = Duration.ofHours(1);
 
   private static final int MAX_LINE_BYTES = 4 << 20;
+  private static final String SECRET_PREFIX = "kontiki-backup-task-";
   private static final String RBAC = "rbac.authorization.k8s.io";
 
   /** One line of the output. A heartbeat has no fields. */
@@ -63,7 +65,24 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
       @Nullable String progress, NodeTask.@Nullable Result result, @Nullable String error) {}
 
   private static String secretName(String node) {
-    return "kontiki-backup-task-" + UUID.nameUUIDFromBytes(node.getBytes(StandardCharsets.UTF_8));
+    return SECRET_PREFIX + UUID.nameUUIDFromBytes(node.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Deletes the tasks that a release before 2.0.0 left in clear when its backup was killed. */
+  static void deleteClearTasks(ClusterApi api) {
+    String clearStart =
+        Base64.getEncoder().encodeToString("{\"destination\":".getBytes(StandardCharsets.US_ASCII));
+    for (JsonObject task :
+        api.list(
+            SystemObjects.SECRETS,
+            "",
+            secret ->
+                secret.stringOrEmpty("metadata", "name").startsWith(SECRET_PREFIX)
+                    && secret.stringOrEmpty("data", SystemObjects.KEY).startsWith(clearStart))) {
+      api.delete(
+          SystemObjects.SECRETS + "/" + task.stringOrEmpty("metadata", "name"),
+          task.stringOrEmpty("metadata", "uid"));
+    }
   }
 
   private ClusterApi api() {
