@@ -132,7 +132,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     conntrack = new ConntrackCleaner(backends.node());
     nodeNetworks = new NodeNetworkConflictResolver(localNode.node(), backends.ranges());
     servicePlanner = new ServicePlanner(localNode.node(), backends.ranges());
-    balancers = new LoadBalancerIpAnnouncer(backends.node().command("ip"), localNode.address());
+    balancers = new LoadBalancerIpAnnouncer(backends.node(), localNode.address());
     setting =
         fixedMode
             .map(PodNetworkModeWatcher::fixed)
@@ -420,12 +420,12 @@ public final class NodeNetworkSyncer implements AutoCloseable {
             ? new TreeSet<>()
             : LoadBalancerAnnouncements.of(services, slices, cluster.nodes(), localNode.node());
     addresses.retainAll(acceptedAddresses);
+    healthServer.apply(ServiceHealthServer.of(services, slices, localNode.node()));
     if (verify || !addresses.equals(announced)) {
       announced = null;
       balancers.apply(addresses);
       announced = addresses;
     }
-    healthServer.apply(ServiceHealthServer.of(services, slices, localNode.node()));
   }
 
   @Override

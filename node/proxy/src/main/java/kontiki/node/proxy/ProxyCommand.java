@@ -200,7 +200,7 @@ public final class ProxyCommand implements Callable<Integer> {
   public static void removeRules() throws IOException {
     ProxyMode.removeAll(NetworkNamespaceCommandRunner.CURRENT);
     NetworkPolicyEnforcer.removeRules(NFT);
-    new LoadBalancerIpAnnouncer(IP, "").remove();
+    new LoadBalancerIpAnnouncer(NetworkNamespaceCommandRunner.CURRENT, "").remove();
   }
 
   @Override

@@ -1,7 +1,7 @@
 package kontiki.node.gateway.virtualip;
 
 import java.io.IOException;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.platform.AddressAnnouncer;
 import kontiki.base.process.CommandRunner;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -69,16 +70,12 @@ public record InterfaceVirtualIp(List<InetAddress> addresses, int port) implemen
       List<String> command = new ArrayList<>(command("replace", address, link));
       command.addAll(
           List.of("valid_lft", Long.toString(LIFETIME.toSeconds()), "preferred_lft", "0"));
-      if (address instanceof Inet4Address) {
-        var _ = CommandRunner.run(command.toArray(String[]::new));
-        var _ =
-            CommandRunner.run(
-                "busybox", "arping", "-U", "-c", "1", "-I", link, IpAddresses.text(address));
-      } else {
-        // The kernel notifies the neighbors, because nodes set ndisc_notify.
+      if (address instanceof Inet6Address) {
+        // Duplicate address detection would fail while the previous holder still has the address.
         command.addAll(List.of("nodad", "noprefixroute"));
-        var _ = CommandRunner.run(command.toArray(String[]::new));
       }
+      var _ = CommandRunner.run(command.toArray(String[]::new));
+      new AddressAnnouncer(List.of()).announce(address, link);
     }
   }
 

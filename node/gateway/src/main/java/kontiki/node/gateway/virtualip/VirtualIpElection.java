@@ -85,12 +85,26 @@ final class VirtualIpElection {
       }
       updateAddress();
     } catch (IOException e) {
-      isHolder = false;
-      warn(String.valueOf(e.getMessage()));
+      warn(e.getMessage() + giveUp());
       return RETRY_DELAY;
     }
     warn(problem);
     return isHolder() ? RENEW_INTERVAL : READ_INTERVAL;
+  }
+
+  /**
+   * Removes an address that may have been assigned but not announced: while it accepts connections,
+   * no standby takes over. Returns what to add to the warning.
+   */
+  private String giveUp() {
+    isHolder = false;
+    try {
+      updateAddress();
+      return "";
+    } catch (IOException e) {
+      return "; the address stays until it expires, because it cannot be removed: "
+          + e.getMessage();
+    }
   }
 
   /**

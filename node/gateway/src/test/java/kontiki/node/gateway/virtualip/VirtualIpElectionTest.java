@@ -35,6 +35,7 @@ class VirtualIpElectionTest {
     boolean isRunning = true;
     boolean isConnected = true;
     boolean cannotAssign;
+    boolean cannotAnnounce;
     boolean hasDeadConnection;
 
     Host(String name) {
@@ -66,6 +67,9 @@ class VirtualIpElectionTest {
         throw new IOException("operation not permitted");
       }
       expires = now.plus(LIFETIME);
+      if (cannotAnnounce) {
+        throw new IOException("arping failed");
+      }
     }
 
     @Override
@@ -183,6 +187,14 @@ class VirtualIpElectionTest {
   @Test
   void gatewayThatCannotAssignTheAddressLeavesItToAnother() {
     hosts.getFirst().cannotAssign = true;
+    run(TAKEOVER);
+    assertThat(serving()).containsExactly("b");
+    assertStaysFor(Duration.ofSeconds(20));
+  }
+
+  @Test
+  void gatewayThatCannotAnnounceTheAddressGivesItUp() {
+    hosts.getFirst().cannotAnnounce = true;
     run(TAKEOVER);
     assertThat(serving()).containsExactly("b");
     assertStaysFor(Duration.ofSeconds(20));

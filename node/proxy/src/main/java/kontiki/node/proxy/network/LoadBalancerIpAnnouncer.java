@@ -1,12 +1,13 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
-import java.util.List;
+import java.net.InetAddress;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import kontiki.base.process.CommandRunner;
+import kontiki.base.platform.AddressAnnouncer;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.slf4j.Logger;
@@ -28,40 +29,81 @@ public final class LoadBalancerIpAnnouncer {
   private static final Logger LOG = LoggerFactory.getLogger(LoadBalancerIpAnnouncer.class);
 
   private final NetworkNamespaceCommandRunner ip;
+  private final AddressAnnouncer neighbors;
   private final String nodeAddress;
 
   /**
-   * Creates an announcer for the network namespace in which the commands run.
-   *
-   * @param ip the command, such as {@code ip}
    * @param nodeAddress the node's IP, which identifies the interface to announce on
    */
-  public LoadBalancerIpAnnouncer(List<String> ip, String nodeAddress) {
-    this.ip = new NetworkNamespaceCommandRunner(ip);
+  public LoadBalancerIpAnnouncer(NetworkNamespaceCommandRunner node, String nodeAddress) {
+    this.ip = new NetworkNamespaceCommandRunner(node.command("ip"));
+    this.neighbors = new AddressAnnouncer(node.commandPrefix());
     this.nodeAddress = nodeAddress;
   }
 
-  /** Announces exactly these addresses. */
+  /**
+   * Announces exactly these addresses. One that cannot be announced is removed again, so that the
+   * next call repeats the attempt.
+   *
+   * @throws IOException if an address failed; the others are still applied
+   */
   public void apply(SortedSet<String> desired) throws IOException {
     SortedMap<String, String> current = listAddresses();
+    for (Map.Entry<String, String> held : current.entrySet()) {
+      if (!desired.contains(held.getKey())) {
+        delete(held.getKey(), held.getValue());
+        LOG.info("withdrew load balancer IP: address={}", held.getKey());
+      }
+    }
+    IOException failure = null;
     for (String address : desired) {
-      if (!current.containsKey(address)) {
-        if (IpFamily.of(address) == IpFamily.IPV4) {
-          ip.run("addr", "add", address + "/32", "dev", "lo", "label", LABEL);
-          sendGratuitousArp(address);
-        } else {
-          addIpv6(address);
+      try {
+        if (!current.containsKey(address)) {
+          add(address);
         }
-        LOG.info("announcing load balancer IP: address={}", address);
+      } catch (IOException e) {
+        failure =
+            new IOException(
+                "cannot announce the load balancer IP " + address + ": " + e.getMessage(), e);
       }
     }
-    for (String address : current.keySet()) {
-      if (!desired.contains(address)) {
-        String cidr = address + "/" + IpFamily.of(address).bits();
-        ip.run("addr", "del", cidr, "dev", current.getOrDefault(address, ""));
-        LOG.info("withdrew load balancer IP: address={}", address);
-      }
+    if (failure != null) {
+      throw failure;
     }
+  }
+
+  /**
+   * Skips duplicate address detection, which would fail while the previous node has the address.
+   */
+  private void add(String address) throws IOException {
+    String link = nodeInterface();
+    boolean isIpv4 = IpFamily.of(address) == IpFamily.IPV4;
+    if (isIpv4) {
+      ip.run("addr", "add", address + "/32", "dev", "lo", "label", LABEL);
+    } else {
+      ip.run(
+          "addr",
+          "add",
+          address + "/128",
+          "dev",
+          link,
+          "metric",
+          METRIC,
+          "nodad",
+          "preferred_lft",
+          "0");
+    }
+    try {
+      neighbors.announce(InetAddress.ofLiteral(address), link);
+    } catch (IOException e) {
+      delete(address, isIpv4 ? "lo" : link);
+      throw e;
+    }
+    LOG.info("announcing load balancer IP: address={}", address);
+  }
+
+  private void delete(String address, String link) throws IOException {
+    ip.run("addr", "del", address + "/" + IpFamily.of(address).bits(), "dev", link);
   }
 
   /** Withdraws all addresses. */
@@ -87,24 +129,6 @@ public final class LoadBalancerIpAnnouncer {
     return interfaces;
   }
 
-  /**
-   * Skips duplicate address detection, since no other host has the address. The kernel notifies
-   * neighbors if it is configured to.
-   */
-  private void addIpv6(String address) throws IOException {
-    ip.run(
-        "addr",
-        "add",
-        address + "/128",
-        "dev",
-        nodeInterface(),
-        "metric",
-        METRIC,
-        "nodad",
-        "preferred_lft",
-        "0");
-  }
-
   /** Returns the interface that has the node's IP. */
   private String nodeInterface() throws IOException {
     String[] words = ip.run("-o", "addr", "show", "to", nodeAddress).strip().split("\\s+");
@@ -112,17 +136,5 @@ public final class LoadBalancerIpAnnouncer {
       throw new IOException("no interface has the node's address " + nodeAddress);
     }
     return words[1];
-  }
-
-  /** Without this, neighbors with a cached ARP entry keep sending to the previous node. */
-  private void sendGratuitousArp(String address) throws IOException {
-    CommandRunner.Result result =
-        CommandRunner.tryRun(
-            "",
-            List.of(
-                "busybox", "arping", "-U", "-c", "1", "-w", "1", "-I", nodeInterface(), address));
-    if (!result.isSuccess()) {
-      LOG.debug("gratuitous ARP failed: address={} reason={}", address, result.lastLine());
-    }
   }
 }

@@ -27,7 +27,7 @@ final class NodeSysctls {
             // The pod bridge is created later, and DAD would make it unreachable for a second or
             // two.
             "net/ipv6/conf/default/accept_dad=0",
-            // Notifies neighbours when this node takes over a Service address.
+            // Announces the node's addresses again when its link comes back up.
             "net/ipv6/conf/" + link + "/ndisc_notify=1");
   }
 }
