@@ -85,6 +85,23 @@ class ManifestSetTest {
   }
 
   @Test
+  void refusesHooksButRendersEarlierRevisionsThatHaveThem() {
+    for (String key : List.of("helm.sh/hook", "argocd.argoproj.io/hook")) {
+      String metadata = "{name: x, annotations: {" + key + ": pre-delete}}";
+      ManifestSet set = set(manifest("Pod", "").replace("{name: x}", metadata), "");
+      assertInvalid(set, "Pod default/x is a hook");
+      assertThat(set.render(EU)).hasSize(1);
+    }
+  }
+
+  @Test
+  void keepsWhatHelmWouldKeep() {
+    String metadata = "{name: x, annotations: {helm.sh/resource-policy: keep}}";
+    ManifestSet before = set(manifest("Service", "").replace("{name: x}", metadata), "");
+    assertThat(diff(before, set("", ""))).contains("keep Service default/x");
+  }
+
+  @Test
   void diffHidesSecretValuesAndListsDeletions() {
     ManifestSet before =
         set(

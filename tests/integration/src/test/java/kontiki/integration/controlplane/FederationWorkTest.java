@@ -233,6 +233,26 @@ class FederationWorkTest {
     assertThat(FederationFixture.image(live(ApiKind.JOB))).isEqualTo("third");
   }
 
+  @ParameterizedTest
+  @CsvSource({"Succeeded, HEALTHY", "Failed, FAILED"})
+  void finishedJobIsNotCreatedAgainUntilItChanges(String phase, WorkHealth.State state)
+      throws InterruptedException {
+    update(workload("Job", "first", "backoffLimit: 0, ttlSecondsAfterFinished: 0"));
+    setStatus(awaitPod("Job", "first"), "{phase: " + phase + "}");
+    String first = uid(live(ApiKind.JOB));
+    FederationCluster.await(
+        "the TTL to delete the Job",
+        () -> {
+          sync(newAgent());
+          return !uid(live(ApiKind.JOB)).equals(first);
+        });
+    assertThat(sync(newAgent()).state()).isEqualTo(state);
+    assertThat(update(job("first"), map("a")).state()).isEqualTo(state);
+    assertThat(live(ApiKind.JOB).isEmpty()).isTrue();
+    update(job("second"));
+    assertThat(FederationFixture.image(live(ApiKind.JOB))).isEqualTo("second");
+  }
+
   @Test
   void deletesOnlyTheStatefulSetPodOfAnAbandonedRevision() throws InterruptedException {
     update(statefulSet("good"));

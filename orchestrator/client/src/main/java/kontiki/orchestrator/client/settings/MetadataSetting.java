@@ -43,6 +43,7 @@ record MetadataSetting(
           federation.kontiki.io/manifest-set federation.kontiki.io/manifests-hash
           federation.kontiki.io/overwrite-sequence federation.kontiki.io/revision
           federation.kontiki.io/service-report federation.kontiki.io/services
+          federation.kontiki.io/finished-jobs
           federation.kontiki.io/spec-hash federation.kontiki.io/update-ids federation.kontiki.io/user
           node-disk.kontiki.io/has-data node-disk.kontiki.io/owner
           node-disk.kontiki.io/to-be-copied-from node-disk.kontiki.io/to-be-restored-from

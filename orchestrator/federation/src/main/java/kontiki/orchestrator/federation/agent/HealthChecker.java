@@ -55,7 +55,7 @@ final class HealthChecker {
         : WorkHealth.progressing("waiting for the condition " + type);
   }
 
-  private static boolean isTrue(CtlFetchedObject object, String type) {
+  static boolean isTrue(CtlFetchedObject object, String type) {
     return object.condition(type).stringOrEmpty("status").equals("True");
   }
 

@@ -63,7 +63,7 @@ final class JobReplacer {
     return WorkHealth.progressing("is being replaced");
   }
 
-  private static boolean isFinished(CtlFetchedObject job) {
+  static boolean isFinished(CtlFetchedObject job) {
     return Stream.of("Complete", "Failed")
         .anyMatch(type -> job.condition(type).stringOrEmpty("status").equals("True"));
   }

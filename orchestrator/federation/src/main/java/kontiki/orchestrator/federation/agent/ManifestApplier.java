@@ -1,9 +1,11 @@
 package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
+import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.putAnnotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.resourceVersion;
+import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ final class ManifestApplier {
   /** The outcome for one manifest. */
   record Result(boolean applied, boolean exists, WorkHealth health) {}
 
-  private record LastApply(JsonObject manifest, String resourceVersion, boolean autoscaled) {}
+  private record LastApply(JsonObject configuration, String resourceVersion) {}
 
   private final ClusterClient member;
   private final String work;
@@ -47,7 +49,11 @@ final class ManifestApplier {
   }
 
   /** Without {@code mayDelete}, it neither replaces a Job nor deletes a stuck pod. */
-  Result apply(ResourceDiscovery.Resource resource, JsonObject manifest, boolean mayDelete) {
+  Result apply(
+      ResourceDiscovery.Resource resource,
+      JsonObject manifest,
+      boolean mayDelete,
+      FinishedJobs jobs) {
     ManifestId id = ManifestId.of(manifest);
     if (!isAllowed(id)) {
       return new Result(
@@ -67,35 +73,81 @@ final class ManifestApplier {
             ? new Result(true, true, WorkHealth.HEALTHY)
             : new Result(false, true, notOwned(live));
       }
-      Optional<String> autoscaler = autoscaler(id, live);
-      if (!new LastApply(manifest, resourceVersion(live), autoscaler.isPresent())
-          .equals(lastApplies.get(id))) {
-        JsonObject desired = configuration(manifest, live, autoscaler.isPresent());
-        try {
-          live = member.apply(path, desired);
-        } catch (ApiException e) {
-          if (e.code() == 422 && mayDelete && JobReplacer.canReplace(live, desired)) {
-            return new Result(false, true, JobReplacer.replace(member, live, desired));
-          }
-          throw e;
-        }
-        lastApplies.put(id, new LastApply(manifest, resourceVersion(live), autoscaler.isPresent()));
-      }
-      WorkHealth health = HealthChecker.check(member, new CtlFetchedObject(resource, live));
-      if (id.is(ApiKind.STATEFUL_SET) && health.state() == WorkHealth.State.PROGRESSING) {
-        health =
-            StuckPodDeleter.check(member, new CtlFetchedObject(resource, live), mayDelete)
-                .orElse(health);
-      }
-      return new Result(
-          true,
-          true,
-          health.isHealthy() && autoscaler.isPresent()
-              ? new WorkHealth(health.state(), "spec.replicas is left to " + autoscaler.get())
-              : health);
+      return id.is(ApiKind.JOB)
+          ? applyJob(resource, manifest, live, mayDelete, jobs)
+          : applyObject(resource, manifest, live, mayDelete);
     } catch (ApiException e) {
       return new Result(false, !live.isEmpty(), WorkHealth.ofError(e));
     }
+  }
+
+  private Result applyObject(
+      ResourceDiscovery.Resource resource,
+      JsonObject manifest,
+      JsonObject before,
+      boolean mayDelete) {
+    ManifestId id = ManifestId.of(manifest);
+    Optional<String> autoscaler = autoscaler(id, before);
+    CtlFetchedObject live =
+        applyIfChanged(resource, configuration(manifest, before, autoscaler.isPresent()), before);
+    WorkHealth health = HealthChecker.check(member, live);
+    if (id.is(ApiKind.STATEFUL_SET) && health.state() == WorkHealth.State.PROGRESSING) {
+      health = StuckPodDeleter.check(member, live, mayDelete).orElse(health);
+    }
+    return new Result(
+        true,
+        true,
+        health.isHealthy() && autoscaler.isPresent()
+            ? new WorkHealth(health.state(), "spec.replicas is left to " + autoscaler.get())
+            : health);
+  }
+
+  /**
+   * A Job gets its TTL only once its result is stored, or it could be deleted unnoticed and run
+   * again.
+   */
+  private Result applyJob(
+      ResourceDiscovery.Resource resource,
+      JsonObject manifest,
+      JsonObject before,
+      boolean mayDelete,
+      FinishedJobs jobs) {
+    Optional<WorkHealth> result = jobs.result(manifest);
+    if (result.isPresent() && (before.isEmpty() || isTerminating(before))) {
+      return new Result(true, true, result.get());
+    }
+    JsonObject desired = configuration(manifest, before, false);
+    if (result.isPresent()) {
+      // With a UID, the request fails instead of creating a Job that has just been deleted.
+      desired.ensureObject("metadata").put("uid", uid(before));
+    } else {
+      desired.ensureObject("spec").remove(FinishedJobs.TTL);
+    }
+    CtlFetchedObject live;
+    try {
+      live = applyIfChanged(resource, desired, before);
+    } catch (ApiException e) {
+      if (e.code() == 422 && mayDelete && JobReplacer.canReplace(before, desired)) {
+        desired.ensureObject("metadata").remove("uid");
+        return new Result(false, true, JobReplacer.replace(member, before, desired));
+      }
+      throw e;
+    }
+    if (JobReplacer.isFinished(live)) {
+      jobs.add(manifest, HealthChecker.isTrue(live, "Complete"));
+    }
+    return new Result(true, true, HealthChecker.check(member, live));
+  }
+
+  private CtlFetchedObject applyIfChanged(
+      ResourceDiscovery.Resource resource, JsonObject desired, JsonObject before) {
+    ManifestId id = ManifestId.of(desired);
+    JsonObject live = before;
+    if (!new LastApply(desired, resourceVersion(live)).equals(lastApplies.get(id))) {
+      live = member.apply(resource.path(id.namespace(), id.name()), desired);
+      lastApplies.put(id, new LastApply(desired, resourceVersion(live)));
+    }
+    return new CtlFetchedObject(resource, live);
   }
 
   /** Reports an object without applying it. */

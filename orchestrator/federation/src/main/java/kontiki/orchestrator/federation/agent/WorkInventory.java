@@ -1,6 +1,5 @@
 package kontiki.orchestrator.federation.agent;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
 import static kontiki.orchestrator.federation.api.ObjectFields.numericAnnotation;
@@ -14,6 +13,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ClusterClient;
 import kontiki.orchestrator.federation.api.ManifestId;
+import kontiki.orchestrator.federation.api.ObjectFields;
 import kontiki.orchestrator.federation.api.Work;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ final class WorkInventory {
 
   /** Records the Work's latest update, or returns false if this cluster is ahead of the hub. */
   boolean accept(Work work) {
-    String accepted = annotation(appliedWork, Work.HISTORY);
+    String accepted = annotation(Work.HISTORY);
     long sequence = numericAnnotation(appliedWork, Work.OVERWRITE);
     String latest = work.history().isEmpty() ? "" : work.history().getFirst();
     if (latest.equals(accepted)) {
@@ -66,6 +66,16 @@ final class WorkInventory {
         appliedWork, Work.OVERWRITE, Long.toString(Math.max(sequence, work.overwriteSequence())));
     appliedWork = member.save(ApiKind.APPLIED_WORK, appliedWork);
     return true;
+  }
+
+  String annotation(String key) {
+    return ObjectFields.annotation(appliedWork, key);
+  }
+
+  void annotate(String key, String value) {
+    JsonObject next = appliedWork.deepCopy();
+    putAnnotation(next, key, value);
+    appliedWork = member.save(ApiKind.APPLIED_WORK, next);
   }
 
   Map<ManifestId, JsonObject> identifiers() {

@@ -93,12 +93,14 @@ public final class WorkReconciler {
       inventory.add(identifiers);
       // Without a history, a removal looks the same as a restored hub.
       boolean mayDelete = !work.history().isEmpty();
-      applyAll(items, mayDelete, status);
+      FinishedJobs jobs = new FinishedJobs(inventory);
+      applyAll(items, mayDelete, jobs, status);
       if (status.health().isHealthy()) {
         if (mayDelete) {
           prune(inventory, items);
         }
         inventory.replace(identifiers);
+        jobs.prune();
       }
       return status.build();
     } catch (ApiException e) {
@@ -107,7 +109,8 @@ public final class WorkReconciler {
   }
 
   /** Workloads are not updated without the Jobs beside them, which may be their migrations. */
-  private void applyAll(List<Item> items, boolean mayDelete, WorkStatusBuilder status) {
+  private void applyAll(
+      List<Item> items, boolean mayDelete, FinishedJobs jobs, WorkStatusBuilder status) {
     ManifestId outdatedJob = null;
     for (Item item : items) {
       ResourceDiscovery.Resource resource = item.resource();
@@ -121,7 +124,7 @@ public final class WorkReconciler {
       } else if (outdatedJob != null && POD_KINDS.contains(item.id().kind())) {
         result = applier.postpone(resource, item.id(), "waiting for the update of " + outdatedJob);
       } else {
-        result = applier.apply(resource, item.manifest(), mayDelete);
+        result = applier.apply(resource, item.manifest(), mayDelete, jobs);
       }
       if (item.id().is(ApiKind.JOB) && result.exists() && !result.applied()) {
         outdatedJob = item.id();

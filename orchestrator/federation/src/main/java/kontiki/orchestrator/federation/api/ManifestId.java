@@ -36,7 +36,8 @@ public record ManifestId(String group, String kind, String namespace, String nam
   public static boolean isRetained(JsonObject object) {
     ManifestId id = of(object);
     return RETAINED_KINDS.contains(id.group + "/" + id.kind)
-        || annotation(object, FederationNames.KEEP_ANNOTATION).equals("true");
+        || annotation(object, FederationNames.KEEP_ANNOTATION).equals("true")
+        || annotation(object, "helm.sh/resource-policy").equals("keep");
   }
 
   public boolean is(ApiKind other) {

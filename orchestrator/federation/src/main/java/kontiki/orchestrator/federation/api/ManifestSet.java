@@ -40,6 +40,9 @@ public record ManifestSet(long revision, JsonObject spec) {
   private static final int MAX_MANIFESTS = 300;
   private static final Set<String> STATEFUL_KINDS = Set.of("StatefulSet", "PersistentVolumeClaim");
 
+  private static final List<String> HOOK_ANNOTATIONS =
+      List.of("helm.sh/hook", "argocd.argoproj.io/hook");
+
   /** A group of clusters in the rollout order. */
   public record Wave(int index, String name, long maxConcurrent) {}
 
@@ -90,6 +93,7 @@ public record ManifestSet(long revision, JsonObject spec) {
     }
     List<JsonObject> manifests = withNamespaces();
     checkManifests(manifests);
+    manifests.forEach(ManifestSet::checkIsNoHook);
     for (JsonObject patch : spec.objects("patches")) {
       parse(patch);
       if (manifests.stream().noneMatch(manifest -> targets(patch, manifest))) {
@@ -130,6 +134,17 @@ public record ManifestSet(long revision, JsonObject spec) {
       manifests.add(manifest);
     }
     return manifests;
+  }
+
+  /** A hook is meant for one moment, such as deletion, but a manifest is applied at once. */
+  private static void checkIsNoHook(JsonObject manifest) {
+    for (String key : HOOK_ANNOTATIONS) {
+      if (!ObjectFields.annotation(manifest, key).isEmpty()) {
+        throw new InvalidSetException(
+            "%s is a hook, and would be applied at once; leave it out with 'helm template --no-hooks', or remove its annotation %s to apply it like any other object"
+                .formatted(ManifestId.of(manifest), key));
+      }
+    }
   }
 
   /** The API server drops a label without a value, and the selector would match more clusters. */
