@@ -6,12 +6,15 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
@@ -144,6 +147,7 @@ public final class EtcdCommand implements Callable<Integer> {
       description = "Accept a peer that connects from an address that is not in its certificate.")
   @Nullable Boolean skipPeerSans;
 
+  @Mixin SkipSettingFlag skipped = new SkipSettingFlag();
   @Mixin HttpAccessOptions http = new HttpAccessOptions();
   @Mixin DiscoveryOptions discovery = new DiscoveryOptions();
   @Mixin LogOptions log = new LogOptions();
@@ -160,6 +164,9 @@ public final class EtcdCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private Map<String, String> environment = GoFlagSyntax.normalize(System.getenv());
+
+  /** Why a setting that may restrict access cannot be enforced, by the setting's name. */
+  private final Map<String, String> refused = new TreeMap<>();
 
   /** Supplies flag defaults from the {@code ETCD_*} environment variables. */
   static final class EnvironmentDefaults implements IDefaultValueProvider {
@@ -256,6 +263,12 @@ public final class EtcdCommand implements Callable<Integer> {
     EtcdConfig.Certificates clientTls = certificates.client(directory, apiUrls, encrypted);
     EtcdConfig.Certificates peerTls =
         certificates.peer(directory, EndpointUrl.parseAll("--listen-peer-urls", peerUrl));
+    refused.putAll(UnsupportedEtcdFlagChecker.refusedVariables(environment));
+    refused.putAll(certificates.refused());
+    Optional<String> refusal = skipped.check(refused, warning -> LOG.warn("{}", warning));
+    if (refusal.isPresent()) {
+      throw new EtcdMemberStartException(refusal.get());
+    }
     InitialCluster cluster = initialCluster(directory, peerUrl);
     // After discovery, the flags do not say how many members there are.
     int members = discovery.isEnabled() ? Integer.MAX_VALUE : cluster.members().size();
@@ -312,18 +325,38 @@ public final class EtcdCommand implements Callable<Integer> {
 
   /** Reads the configuration from the file only, as etcd does. */
   private EtcdConfig fromFile(Path file, EtcdLogSettings.Configurer logging) {
+    List<String> warnings = new ArrayList<>();
+    EtcdCommand command = new EtcdCommand();
+    command.environment = Map.of();
+    List<String> arguments =
+        new ArrayList<>(EtcdConfigFile.arguments(file, warnings::add, command.refused));
+    skipped.names().forEach(name -> arguments.add(SkipSettingFlag.NAME + "=" + name));
+    CommandLine line = new CommandLine(command).setDefaultValueProvider(_ -> null);
+    try {
+      line.parseArgs(arguments.toArray(String[]::new));
+    } catch (CommandLine.ParameterException e) {
+      throw new EtcdMemberStartException("--config-file " + file + ": " + e.getMessage(), e);
+    }
     List<String> ignored = new ArrayList<>();
     for (OptionSpec option : spec.options()) {
       String name = option.longestName();
       boolean onCommandLine = spec.commandLine().getParseResult().hasMatchedOption(option);
-      if (name.equals("--config-file")) {
+      if (name.equals("--config-file") || name.equals(SkipSettingFlag.NAME)) {
         continue;
+      }
+      String variable = UnsupportedEtcdFlagChecker.environmentVariable(name);
+      if ((onCommandLine || environment.containsKey(variable))
+          && EtcdFlags.mayRestrictAccess(name)
+          && !line.getParseResult().hasMatchedOption(name)) {
+        command.refused.put(
+            name.substring("--".length()),
+            "with --config-file, only the file is read; move it there");
       }
       if (onCommandLine) {
         ignored.add(name);
       }
-      if (environment.containsKey(UnsupportedEtcdFlagChecker.environmentVariable(name))) {
-        ignored.add(UnsupportedEtcdFlagChecker.environmentVariable(name));
+      if (environment.containsKey(variable)) {
+        ignored.add(variable);
       }
     }
     if (unmatched != null) {
@@ -332,18 +365,10 @@ public final class EtcdCommand implements Callable<Integer> {
           .map(text -> text.replaceFirst("=.*", ""))
           .forEach(ignored::add);
     }
-    List<String> warnings = new ArrayList<>();
     if (!ignored.isEmpty()) {
       warnings.add("--config-file is given, so these are ignored: " + String.join(", ", ignored));
     }
-    EtcdCommand command = new EtcdCommand();
-    command.environment = Map.of();
-    CommandLine line = new CommandLine(command).setDefaultValueProvider(_ -> null);
-    try {
-      line.parseArgs(EtcdConfigFile.arguments(file, warnings::add).toArray(String[]::new));
-    } catch (CommandLine.ParameterException e) {
-      throw new EtcdMemberStartException("--config-file " + file + ": " + e.getMessage(), e);
-    }
+
     return command.config(settings -> {
       logging.configure(settings);
       warnings.forEach(warning -> LOG.warn("{}", warning));

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +36,14 @@ final class EtcdConfigFile {
 
   private static final Map<String, String> DISCOVERY_AUTH = Map.of("username", "discovery-user");
 
-  /** Settings that etcd has only in the file. */
-  private static final Set<String> FILE_ONLY = Set.of("--client-cert-allowed-cn");
+  /** Settings for which etcd has no flag. */
+  private static final Set<String> FILE_ONLY =
+      Set.of("--client-cert-allowed-cn", SkipSettingFlag.NAME);
+
+  /** Keys of etcd's sample file and of its earlier releases that restrict nothing. */
+  private static final Pattern HARMLESS_KEY =
+      Pattern.compile(
+          "proxy(-.*-(wait|interval|timeout))?|enable-v2|debug|log-.*|experimental-.*|.*\\.skip-client-san-verification");
 
   /** Flags whose numeric value in a file is in nanoseconds, as in etcd. */
   private static final Set<String> DURATIONS =
@@ -58,8 +66,10 @@ final class EtcdConfigFile {
   private final List<String> arguments = new ArrayList<>();
 
   private final Consumer<String> warnings;
+  private final Map<String, String> refused;
 
-  private EtcdConfigFile(Path file, Consumer<String> warnings) {
+  private EtcdConfigFile(Path file, Consumer<String> warnings, Map<String, String> refused) {
+    this.refused = refused;
     this.warnings = warnings;
     this.file = file;
   }
@@ -67,9 +77,10 @@ final class EtcdConfigFile {
   /**
    * Returns the file's settings as {@code --name=value} arguments.
    *
-   * @throws EtcdMemberStartException if the file cannot be read, or has an unknown TLS setting
+   * @param refused receives a reason for each unknown key that may restrict access
+   * @throws EtcdMemberStartException if the file cannot be read
    */
-  static List<String> arguments(Path file, Consumer<String> warnings) {
+  static List<String> arguments(Path file, Consumer<String> warnings, Map<String, String> refused) {
     Object content;
     try {
       content = YamlFiles.parse(TextFiles.read(file));
@@ -78,7 +89,7 @@ final class EtcdConfigFile {
     } catch (IllegalArgumentException e) {
       throw new EtcdMemberStartException("--config-file " + file + " " + e.getMessage(), e);
     }
-    EtcdConfigFile config = new EtcdConfigFile(file, warnings);
+    EtcdConfigFile config = new EtcdConfigFile(file, warnings, refused);
     if (content instanceof Map<?, ?> keys) {
       keys.forEach((key, value) -> config.add(name(key), value));
     } else if (content != null) {
@@ -145,18 +156,13 @@ final class EtcdConfigFile {
     }
   }
 
-  /** etcd ignores unknown keys. A misspelled TLS setting must not leave a port open, though. */
+  /** etcd ignores unknown keys. A misspelled restriction must not leave a port open, though. */
   private void skipUnknown(String key, @Nullable Object value) {
-    boolean isSet = value != null && !Set.of("", "false").contains(text(value));
-    if (isSet
-        && key.contains("-transport-security.")
-        && !key.endsWith(".skip-client-san-verification")) {
-      throw new EtcdMemberStartException(
-          ("--config-file %s: unknown key %s; correct or remove it, because a TLS setting is"
-                  + " never ignored")
-              .formatted(file, key));
+    if (value == null || text(value).isEmpty() || HARMLESS_KEY.matcher(key).matches()) {
+      warnings.accept("--config-file " + file + ": unknown key " + key + " is ignored, as in etcd");
+    } else {
+      refused.put(key, "the key in " + file + " is unknown; check the spelling");
     }
-    warnings.accept("--config-file " + file + ": unknown key " + key + " is ignored, as in etcd");
   }
 
   /** etcd matches keys regardless of case. */

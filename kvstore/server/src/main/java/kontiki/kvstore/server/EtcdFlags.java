@@ -2,6 +2,7 @@ package kontiki.kvstore.server;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists every etcd flag and how this server handles it. No flag is silently ignored. */
@@ -24,6 +25,9 @@ final class EtcdFlags {
    */
   record Flag(
       String name, boolean isBoolean, Treatment treatment, List<String> values, String reason) {}
+
+  private static final Pattern RESTRICTION =
+      Pattern.compile("(?i)cert|-ca-|-crl|tls|cipher|auth|bcrypt|whitelist|grpc-gateway");
 
   private static final TreeMap<String, Flag> FLAGS = new TreeMap<>();
 
@@ -197,6 +201,11 @@ final class EtcdFlags {
   }
 
   private EtcdFlags() {}
+
+  /** Returns whether the name of a flag or variable is about TLS, authentication or HTTP access. */
+  static boolean mayRestrictAccess(String name) {
+    return RESTRICTION.matcher(name.replace('_', '-')).find();
+  }
 
   /** Returns all flags by name. */
   static TreeMap<String, Flag> all() {

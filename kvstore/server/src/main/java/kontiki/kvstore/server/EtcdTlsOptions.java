@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import kontiki.base.tls.HostCas;
 import kontiki.pki.transport.Admission;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +21,9 @@ import picocli.CommandLine.Option;
 final class EtcdTlsOptions {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdTlsOptions.class);
 
+  private static final String UNVERIFIED = "clients are not verified; ";
+  private static final String PEER_ADVICE =
+      "use https:// with --peer-cert-file, --peer-key-file and --peer-trusted-ca-file";
   private static final String ADVICE = ": generate them with kontiki pki init";
 
   @Option(
@@ -141,6 +144,9 @@ final class EtcdTlsOptions {
 
   @Mixin TlsParameterOptions parameters = new TlsParameterOptions();
 
+  /** Why a flag that restricts access cannot be enforced, by its name without dashes. */
+  private final Map<String, String> refused = new TreeMap<>();
+
   /** Overrides the system's CA bundle, as in Go. */
   @Nullable String systemCaFile = System.getenv("SSL_CERT_FILE");
 
@@ -163,12 +169,7 @@ final class EtcdTlsOptions {
   EtcdConfig.@Nullable Certificates client(
       Path dataDirectory, List<EndpointUrl> urls, boolean required) {
     Admission admission = admission(clientCrlFile, clientCommonNames, clientHostnames);
-    if (!clientChecks().isEmpty() && !urls.stream().allMatch(EndpointUrl::isEncrypted)) {
-      LOG.warn(
-          "clients of http:// and unix:// URLs are admitted without a certificate:"
-              + " --client-cert-auth, --trusted-ca-file and the related flags apply only to"
-              + " https:// and unixs://");
-    }
+    checkPlainUrls(urls);
     if (certFile != null || keyFile != null) {
       Path trust = required ? clientCas() : null;
       return fromFiles("--cert-file", certFile, "--key-file", keyFile, trust, admission)
@@ -176,8 +177,9 @@ final class EtcdTlsOptions {
     }
     if (autoTls) {
       if (required) {
-        reportUnverifiedClients(
-            "replace --auto-tls with --cert-file, --key-file and --trusted-ca-file");
+        refuse(
+            clientChecks(),
+            UNVERIFIED + "replace --auto-tls with --cert-file, --key-file and --trusted-ca-file");
       }
       return EtcdConfig.Certificates.selfSigned(dataDirectory.resolve("fixtures/client"))
           .restrictedTo(parameters.parameters());
@@ -196,7 +198,7 @@ final class EtcdTlsOptions {
       return trustedCaFile;
     }
     if (!clientCertAuth) {
-      reportUnverifiedClients("set --trusted-ca-file");
+      refuse(clientChecks(), UNVERIFIED + "set --trusted-ca-file");
       return null;
     }
     if (trustedCaFile != null) {
@@ -217,21 +219,30 @@ final class EtcdTlsOptions {
     return system;
   }
 
-  /** Refuses only the combinations that no existing member can have started with. */
-  private void reportUnverifiedClients(String advice) {
-    List<String> flags = clientChecks();
-    if (!clientCommonNames.values().isEmpty() || (clientCertAuth && trustedCaFile == null)) {
-      throw new EtcdMemberStartException(
-          "%s cannot be enforced, because clients are not verified: %s"
-              .formatted(String.join(", ", flags), advice));
+  /**
+   * Local URLs without TLS beside one with TLS are a common way to give this host's programs
+   * access.
+   */
+  private void checkPlainUrls(List<EndpointUrl> urls) {
+    List<EndpointUrl> plain = urls.stream().filter(url -> !url.isEncrypted()).toList();
+    if (plain.isEmpty() || clientChecks().isEmpty()) {
+      return;
     }
-    for (String flag : flags) {
-      LOG.warn(
-          "{} has no effect: clients are not verified, so any client can connect without a"
-              + " certificate; {}",
-          flag,
-          advice);
+    String problem = "clients of http:// and unix:// URLs are admitted without a certificate";
+    if (plain.size() < urls.size() && plain.stream().allMatch(EndpointUrl::isLocal)) {
+      LOG.warn("{}, so any process on this host may connect", problem);
+    } else {
+      refuse(clientChecks(), problem + "; use https://");
     }
+  }
+
+  private void refuse(List<String> flags, String reason) {
+    flags.forEach(flag -> refused.putIfAbsent(flag.substring("--".length()), reason));
+  }
+
+  /** Returns why flags cannot be enforced, as found by {@link #client} and {@link #peer}. */
+  Map<String, String> refused() {
+    return refused;
   }
 
   /** Returns the flags in use that ask for clients to be verified. */
@@ -294,9 +305,9 @@ final class EtcdTlsOptions {
               + ADVICE
               + ", or use --peer-auto-tls");
     }
-    List<String> ignored = peerChecks();
-    if (!ignored.isEmpty() || urls.stream().anyMatch(url -> url.isUnixSocket() || !url.isLocal())) {
-      warnOfUnauthenticatedPeers(ignored);
+    refuse(peerChecks(), "peers are not verified; " + PEER_ADVICE);
+    if (urls.stream().anyMatch(url -> url.isUnixSocket() || !url.isLocal())) {
+      warnOfUnauthenticatedPeers();
     }
     return EtcdConfig.Certificates.selfSigned(dataDirectory.resolve("fixtures/peer"))
         .restrictedTo(parameters.parameters());
@@ -331,12 +342,8 @@ final class EtcdTlsOptions {
 
   private Path systemCasForPeers(Admission admission) {
     if (!peerClientCertAuth) {
-      if (!admission.equals(Admission.EVERYBODY)) {
-        throw new EtcdMemberStartException(
-            "--peer-crl-file and --peer-cert-allowed-* cannot be enforced, because peers are not"
-                + " verified: set --peer-trusted-ca-file");
-      }
-      warnOfUnauthenticatedPeers(List.of());
+      refuse(peerChecks(), "peers are not verified; set --peer-trusted-ca-file");
+      warnOfUnauthenticatedPeers();
     } else if (peerTrustedCaFile != null) {
       throw new EtcdMemberStartException(
           "--peer-trusted-ca-file is empty, but --peer-client-cert-auth needs a CA: set it to the"
@@ -357,14 +364,11 @@ final class EtcdTlsOptions {
     return system;
   }
 
-  private static void warnOfUnauthenticatedPeers(List<String> ignoredFlags) {
+  private static void warnOfUnauthenticatedPeers() {
     LOG.warn(
-        "peers are not authenticated{}: any process that can connect to --listen-peer-urls can read"
-            + " and change all data; use https:// with --peer-cert-file, --peer-key-file and"
-            + " --peer-trusted-ca-file",
-        ignoredFlags.stream()
-            .map(flag -> ", " + flag + " has no effect")
-            .collect(Collectors.joining()));
+        "peers are not authenticated: any process that can connect to --listen-peer-urls can read"
+            + " and change all data; {}",
+        PEER_ADVICE);
   }
 
   private Path systemCas(String flag) {

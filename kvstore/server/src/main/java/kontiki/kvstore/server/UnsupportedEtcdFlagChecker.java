@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import kontiki.base.cli.SkipSettingFlag;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts, ignores with a warning, or rejects each flag that {@link EtcdCommand} lacks. */
@@ -28,6 +29,24 @@ final class UnsupportedEtcdFlagChecker {
     flags.checkArguments(arguments);
     flags.checkEnvironment(new TreeMap<>(environment));
     return flags.warnings;
+  }
+
+  /**
+   * Returns reasons by the name of an unknown variable that looks like a restriction. Other unknown
+   * ones are common: Kubernetes and images set them, for example for a Service named etcd-tls.
+   */
+  static Map<String, String> refusedVariables(Map<String, String> environment) {
+    Map<String, String> refused = new TreeMap<>();
+    for (String name : environment.keySet()) {
+      if (name.startsWith("ETCD_")
+          && EtcdFlags.mayRestrictAccess(name)
+          && !name.matches(".*_(SERVICE_HOST|PORT).*")) {
+        refused.put(name, "the variable is not an etcd flag; check the spelling");
+      }
+    }
+    EtcdFlags.all().keySet().forEach(flag -> refused.remove(environmentVariable(flag)));
+    refused.remove(environmentVariable("--client-cert-allowed-cn"));
+    return refused;
   }
 
   private void checkArguments(List<String> arguments) {
@@ -58,7 +77,8 @@ final class UnsupportedEtcdFlagChecker {
       EtcdFlags.@Nullable Flag flag = variables.get(name);
       if (flag != null) {
         check(flag, name, value);
-      } else if (name.startsWith("ETCD_")) {
+      } else if (name.startsWith("ETCD_")
+          && !name.equals(environmentVariable(SkipSettingFlag.NAME))) {
         warnings.add(name + " in the environment is not an etcd flag");
       }
     });

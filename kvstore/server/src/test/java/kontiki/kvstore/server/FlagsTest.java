@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import kontiki.kvstore.server.EtcdFlags.Treatment;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Model.OptionSpec;
 class FlagsTest {
   private static final List<String> NON_ETCD_FLAGS =
       List.of(
+          "--skip-setting",
           "--auto-promote-learners",
           "--client-cert-allowed-cn",
           "--failpoints",
@@ -231,10 +233,15 @@ class FlagsTest {
   }
 
   @Test
-  void rejectsInvalidConfigFileByKey() {
+  void rejectsInvalidConfigFileByKey() throws IOException {
 
     assertThatThrownBy(() -> config("client-transport-security: {nonsense: 1}\n"))
-        .hasMessageContaining("unknown key client-transport-security.nonsense");
+        .hasMessageContaining("--skip-setting=client-transport-security.nonsense");
+    String typo = "enable-grpc-gatway: false\nname: m7\n";
+    assertThatThrownBy(() -> config(typo))
+        .hasMessageContaining("enable-grpc-gatway cannot be enforced");
+    assertThat(config(typo, "--skip-setting=enable-grpc-gatway").name()).isEqualTo("m7");
+    assertThat(config(typo + "skip-setting: [enable-grpc-gatway]").name()).isEqualTo("m7");
     assertThatThrownBy(() -> config("a: [\n")).hasMessageContaining("is not valid YAML");
     assertThatThrownBy(() -> config("max-txn-ops: many\n")).hasMessageContaining("'many'");
     assertThatThrownBy(() -> config("client-transport-security: {cert-file: c}\n"))
@@ -242,6 +249,31 @@ class FlagsTest {
     EtcdCommand command = new EtcdCommand();
     new CommandLine(command).parseArgs("--config-file", "/no/such/file");
     assertThatThrownBy(command::config).hasMessageContaining("/no/such/file cannot be read");
+  }
+
+  @Test
+  void configFileDoesNotDropRestrictionOnCommandLine() throws IOException {
+    assertThatThrownBy(() -> config("name: m7", "--client-cert-auth", "--tls-min-version=TLS1.3"))
+        .hasMessageEndingWith("--skip-setting=client-cert-auth,tls-min-version");
+    assertThat(
+            config("tls-min-version: TLS1.3", "--tls-min-version=TLS1.3")
+                .peer()
+                .parameters()
+                .protocols())
+        .containsExactly("TLSv1.3");
+  }
+
+  @Test
+  void refusesUnknownVariablesThatLookLikeRestrictions() {
+    assertThat(
+            UnsupportedEtcdFlagChecker.refusedVariables(
+                Map.of(
+                    "ETCD_CA_FILE", "ca",
+                    "ETCD_CLIENT_CERT_AUHT", "true",
+                    "ETCD_CLIENT_CERT_AUTH", "true",
+                    "ETCD_TLS_SERVICE_PORT", "2379",
+                    "ETCD_VERSION_TAG", "3")))
+        .containsOnlyKeys("ETCD_CA_FILE", "ETCD_CLIENT_CERT_AUHT");
   }
 
   @Test
@@ -261,7 +293,7 @@ class FlagsTest {
         Files.writeString(
             directory.resolve("saved.yaml"), yaml.replace("\n", "\r\n"), StandardCharsets.UTF_16);
     List<String> warnings = new ArrayList<>();
-    assertThat(EtcdConfigFile.arguments(file, warnings::add))
+    assertThat(EtcdConfigFile.arguments(file, warnings::add, new TreeMap<>()))
         .containsExactly(
             "--name=m7",
             "--max-snapshots=5",

@@ -162,14 +162,22 @@ class TransportFlagsTest {
   }
 
   @Test
-  void warnsThatPlainUrlsNeedNoCertificate() {
+  void refusesClientFlagsWithPlainUrlsUnlessLocalAndBesideTls() {
     cluster.config(member(1, "http://127.0.0.1:$4"));
     assertThat(cluster.warnings()).isEmpty();
-    cluster.config(member(1, "http://127.0.0.1:$4") + "--client-cert-auth --peer-client-cert-auth");
-    assertThat(cluster.warnings())
-        .hasSize(2)
-        .anyMatch(warning -> warning.contains("admitted without a certificate"))
-        .anyMatch(warning -> warning.startsWith(UNAUTHENTICATED));
+    assertRefusedUnlessSkipped(member(1, "http://127.0.0.1:$4"), "client-cert-auth", "true");
+    String flags =
+        member(1, "http://127.0.0.1:$4") + CLIENT_CERT + "--listen-client-urls https://0.0.0.0:$1,";
+    assertRefusedUnlessSkipped(flags + "http://0.0.0.0:$2 ", "trusted-ca-file", "ca");
+    cluster.config(flags + "http://127.0.0.1:$2 --trusted-ca-file ca");
+    assertLastWarning("admitted without a certificate");
+  }
+
+  private void assertRefusedUnlessSkipped(String others, String name, String value) {
+    String flags = others + "--" + name + "=" + value;
+    assertRefused(flags + " --skip-setting=other", "--skip-setting=" + name);
+    cluster.config(flags + " --skip-setting=" + name);
+    assertLastWarning(name + " is not enforced");
   }
 
   @Test
@@ -191,41 +199,38 @@ class TransportFlagsTest {
   }
 
   @Test
-  void warnsOfPeerFlagsWithoutEffect() {
-    for (String flag :
-        List.of(
-            "--peer-client-cert-auth=true",
-            "--peer-trusted-ca-file=ca",
-            "--peer-crl-file=crl",
-            "--peer-cert-allowed-cn=m1",
-            "--peer-cert-allowed-hostname=m1")) {
-      assertThat(cluster.config(FIRST + "--peer-auto-tls " + flag).peer().trust()).isNull();
-      assertLastWarning(UNAUTHENTICATED, flag.replaceFirst("=.*", " has no effect"));
+  void refusesPeerFlagsWithoutEffect() {
+    for (String peers : List.of(FIRST + "--peer-auto-tls ", member(1, "http://127.0.0.1:$4"))) {
+      assertRefusedUnlessSkipped(peers, "peer-client-cert-auth", "true");
+      for (String name :
+          List.of("trusted-ca-file", "crl-file", "cert-allowed-cn", "cert-allowed-hostname")) {
+        assertRefusedUnlessSkipped(peers, "peer-" + name, "x");
+      }
     }
   }
 
   @Test
-  void warnsOfClientFlagsWithoutEffect() {
+  void refusesClientFlagsWithoutEffect() {
     for (String certificate : List.of(CLIENT_CERT, "--auto-tls ")) {
-      for (String flag : List.of("--client-crl-file", "--client-cert-allowed-hostname")) {
-        assertThat(cluster.config(TLS_CLIENTS + certificate + flag + "=x").client().trust())
-            .isNull();
-        assertLastWarning(UNVERIFIED, flag + " has no effect");
+      for (String name : List.of("client-crl-file", "client-cert-allowed-hostname")) {
+        assertRefusedUnlessSkipped(TLS_CLIENTS + certificate, name, "x");
       }
     }
-    cluster.config(TLS_CLIENTS + "--auto-tls --client-cert-auth --trusted-ca-file=");
-    assertLastWarning(UNVERIFIED, "--client-cert-auth has no effect");
+    assertRefused(
+        TLS_CLIENTS + "--auto-tls --client-cert-auth --trusted-ca-file=ca",
+        "--skip-setting=client-cert-auth,trusted-ca-file");
   }
 
   @Test
   void autoTlsDoesNotVerifyClients() throws IOException {
     cluster.start(
         TLS_CLIENTS
-            + "--auto-tls --trusted-ca-file $DIR/pki/store-client/ca.crt --host-whitelist db.test");
+            + "--auto-tls --trusted-ca-file $DIR/pki/store-client/ca.crt --host-whitelist db.test"
+            + " --skip-setting trusted-ca-file");
     assertThat(request("TLSv1.3", null, CertificateSet.STORE_PEER)).contains(" 200 ");
     assertThat(cluster.warnings())
         .anySatisfy(
-            warning -> assertThat(warning).contains(UNVERIFIED, "--trusted-ca-file has no effect"));
+            warning -> assertThat(warning).contains(UNVERIFIED, "trusted-ca-file is not enforced"));
   }
 
   @Test
@@ -233,7 +238,11 @@ class TransportFlagsTest {
     for (String certificate : List.of(CLIENT_CERT, "--auto-tls ")) {
       EtcdConfig config =
           cluster.config(
-              FIRST + PEER_CERT + certificate + "--trusted-ca-file no --client-crl-file no");
+              FIRST
+                  + PEER_CERT
+                  + certificate
+                  + "--trusted-ca-file no --client-crl-file no --skip-setting"
+                  + " trusted-ca-file,client-crl-file");
       assertThat(MemberCertificates.forClients(config, InstantSource.system()).trustAnchors())
           .isEmpty();
     }
