@@ -114,7 +114,7 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
 
   /** Prints all warnings and errors of the translation, and fails if there was an error. */
   final List<ServicePlan> translate(
-      ComposeProject project, ProjectTranslator.Options options, boolean strict) {
+      ComposeProject project, ProjectTranslator.Options options, TranslationOptions flags) {
     if (project.services().isEmpty()) {
       throw new ComposeException("every service has a profile; enable one with --profile");
     }
@@ -126,7 +126,11 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
       throw new ComposeException(
           "cannot translate the project; change the keys above, for example in an override file");
     }
-    if (strict && !warnings.isEmpty()) {
+    Optional<String> refusal = flags.skipped.check(diagnostics.restrictions(), this::warn);
+    if (refusal.isPresent()) {
+      throw new ComposeException(refusal.get());
+    }
+    if (flags.strict && !warnings.isEmpty()) {
       throw new ComposeException("--strict does not allow the warnings above");
     }
     return plans;

@@ -54,7 +54,7 @@ final class ComposeConvertCommand extends AbstractComposeCommand {
         translate(
                 project,
                 translation.resolve(BindMounts.HOST, Map.of(), LiveState.NONE),
-                translation.strict)
+                translation)
             .stream()
             .flatMap(plan -> plan.objects().stream())
             .map(ProjectObject::json)

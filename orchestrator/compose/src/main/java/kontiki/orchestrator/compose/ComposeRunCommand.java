@@ -194,7 +194,7 @@ final class ComposeRunCommand extends AbstractComposeCommand {
     var options =
         translation.resolve(local ? BindMounts.LOCAL : BindMounts.COPY, Map.of(), LiveState.NONE);
     Map<String, ProjectObject> existing = client.workloads();
-    List<ServicePlan> plans = translate(project, options, translation.strict);
+    List<ServicePlan> plans = translate(project, options, translation);
     ImageChecker images =
         new ImageChecker(client, InstantSource.system(), timeout.duration(), err(), this::warn);
     for (String key : project.services().keySet()) {

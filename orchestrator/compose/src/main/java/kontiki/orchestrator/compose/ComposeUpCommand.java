@@ -113,15 +113,14 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       translation.seLinux |= client.hasSeLinuxNode();
       // Translate first, so that errors appear before a long build.
       List<ServicePlan> plans =
-          translate(
-              project, translation.resolve(mode, Map.of(), LiveState.NONE), translation.strict);
+          translate(project, translation.resolve(mode, Map.of(), LiveState.NONE), translation);
       Map<String, String> imageIds =
           build
               ? builder.build(project, project.services().keySet(), client, out(), false)
               : Map.of();
       LiveState live = client.liveState(servicesToRecreate(client, plans));
       var options = translation.resolve(mode, imageIds, live);
-      plans = translate(project, options, translation.strict);
+      plans = translate(project, options, translation);
       if (options.seLinux() && options.bindMounts() == BindMounts.LOCAL) {
         BindMountLabeler.label(project);
       }

@@ -2,10 +2,12 @@ package kontiki.orchestrator.compose;
 
 import java.util.Map;
 import java.util.Objects;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,6 +27,8 @@ final class TranslationOptions {
           "Set SELinux levels, so that services can share volumes (default: if 'up' finds a node"
               + " with SELinux).")
   boolean seLinux;
+
+  @Mixin final SkipSettingFlag skipped = new SkipSettingFlag();
 
   private @Nullable BindMounts bindMounts;
   private String volumeSize = "10Gi";

@@ -1,7 +1,9 @@
 package kontiki.orchestrator.compose.translate;
 
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
@@ -9,6 +11,7 @@ import kontiki.orchestrator.compose.load.ComposeNode;
 public final class Diagnostics {
   private final Set<String> warnings = new LinkedHashSet<>();
   private final Set<String> errors = new LinkedHashSet<>();
+  private final Map<String, String> restrictions = new LinkedHashMap<>();
 
   void warn(ComposeNode node, String message) {
     warnings.add(node.location().format(message));
@@ -23,6 +26,18 @@ public final class Diagnostics {
 
   void refuse(ComposeNode node, String advice) {
     errors.add(node.location().format("not supported: " + advice));
+  }
+
+  /**
+   * Records a restriction that cannot be enforced, under the name by which the user can skip it.
+   */
+  void refuseUnlessSkipped(ComposeNode node, String name, String reason) {
+    restrictions.putIfAbsent(name, node.location().format(reason));
+  }
+
+  /** Returns why each restriction cannot be enforced, by its name. */
+  public Map<String, String> restrictions() {
+    return new LinkedHashMap<>(restrictions);
   }
 
   public List<String> warnings() {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.compose.translate;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
@@ -9,6 +10,14 @@ import kontiki.orchestrator.compose.load.ComposeNode;
 
 /** Translates networks: a pod accepts connections from its networks, and on its published ports. */
 final class NetworkPolicyTranslator {
+  /**
+   * Driver options that restrict nothing, and host_binding_ipv4, which {@link PortTranslator}
+   * applies.
+   */
+  private static final Pattern HARMLESS_OPTION =
+      Pattern.compile(
+          "com\\.docker\\.network\\.((driver\\.mtu|bridge\\.(name|host_binding_ipv4))=.*|bridge\\.enable_(icc|ip_masquerade)=(true|1))");
+
   private NetworkPolicyTranslator() {}
 
   static JsonObject podLabels(ServiceContext service) {
@@ -36,6 +45,10 @@ final class NetworkPolicyTranslator {
             .refuse(
                 network.get("driver"), "use a bridge or overlay network, or network_mode: host");
       }
+      network
+          .get("driver_opts")
+          .entries()
+          .forEach((name, value) -> checkOption(service, name, value));
     }
     List<JsonObject> peers =
         networkLabels(service).stream()
@@ -77,6 +90,18 @@ final class NetworkPolicyTranslator {
       }
     }
     return Optional.of(service.newObject(ObjectKind.NETWORK_POLICY, service.name(), "spec", spec));
+  }
+
+  private static void checkOption(ServiceContext service, String name, ComposeNode value) {
+    if (!HARMLESS_OPTION.matcher(name + "=" + value.text()).matches()) {
+      service
+          .diagnostics()
+          .refuseUnlessSkipped(
+              value,
+              "driver_opts." + name,
+              "all pods use the cluster's pod network; use 'internal', a NetworkPolicy or 'init"
+                  + " --pod-network encrypted'");
+    }
   }
 
   /**

@@ -71,7 +71,13 @@ final class VolumeTranslator {
       switch (mount.get("type").text()) {
         case "volume" -> addVolume(mount, target);
         case "bind" -> addBindMount(mount, target);
-        case "tmpfs" -> addMemory(mount, target, mount.get("tmpfs", "size").text());
+        case "tmpfs" -> {
+          ComposeNode mode = mount.get("tmpfs", "mode");
+          if (mode.isSet() && !mode.text().matches("511|1023|0?1?777")) {
+            refuseTmpfsOption(mode, "mode");
+          }
+          addMemory(mount, target, mount.get("tmpfs", "size").text());
+        }
         default -> diagnostics.refuse(mount.get("type"), "use volume, bind or tmpfs");
       }
     }
@@ -217,19 +223,34 @@ final class VolumeTranslator {
   private void addTmpfs(ComposeNode key) {
     List<String> parts = List.of(key.text().split("[:,]", -1));
     String size = "";
+    boolean readOnly = false;
     for (String option : parts.subList(1, parts.size())) {
-      if (option.startsWith("size=")) {
-        size = ScalarTypes.bytes(option.substring("size=".length()), key.location());
-      } else {
-        diagnostics.warn(key, "options other than size are ignored");
+      String name = option.replaceFirst("=.*", "");
+      if (name.equals("size")) {
+        size = ScalarTypes.bytes(option.replaceFirst("size=?", ""), key.location());
+      } else if (option.equals("ro")) {
+        readOnly = true;
+      } else if (option.matches("suid|dev|[ug]id=.*|\\w*atime")) {
+        diagnostics.warn(key, "the option " + name + " is ignored");
+      } else if (!option.matches("|rw|exec|nosuid|nodev|mode=0?1?777")) {
+        refuseTmpfsOption(key, name);
       }
     }
-    addMemory(key, parts.getFirst(), size);
+    JsonObject mount = addMemory(key, parts.getFirst(), size);
+    if (readOnly) {
+      mount.put("readOnly", true);
+    }
   }
 
-  private void addMemory(ComposeNode key, String target, String size) {
+  private void refuseTmpfsOption(ComposeNode key, String name) {
+    diagnostics.refuseUnlessSkipped(
+        key, "tmpfs." + name, "every user can write and run files in an emptyDir volume");
+  }
+
+  private JsonObject addMemory(ComposeNode key, String target, String size) {
     JsonObject emptyDir = JsonObject.of("medium", "Memory");
-    mount(key, target, "emptyDir", size.isEmpty() ? emptyDir : emptyDir.put("sizeLimit", size));
+    return mount(
+        key, target, "emptyDir", size.isEmpty() ? emptyDir : emptyDir.put("sizeLimit", size));
   }
 
   private void addFile(ComposeNode reference, String section, ObjectKind kind, String directory) {

@@ -150,6 +150,32 @@ class ProjectTranslatorTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          tmpfs: '/t:size=1m,noexec'                                 | tmpfs.noexec
+          tmpfs: '/t:mode=700,uid=5'                                 | tmpfs.mode
+          volumes: [{type: tmpfs, target: /t, tmpfs: {mode: 0700}}]  | tmpfs.mode
+          networks: [secret]                                         | driver_opts.encrypted
+          networks: [apart] | driver_opts.com.docker.network.bridge.enable_icc
+          """)
+  void restrictionThatCannotBeEnforcedNeedsSkipping(String keys, String name) throws IOException {
+    web(
+        keys,
+        "networks:",
+        "  secret: {driver_opts: {encrypted: '', com.docker.network.driver.mtu: 1400}}",
+        "  apart: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}");
+    assertThat(diagnostics.restrictions()).containsOnlyKeys(name);
+  }
+
+  @Test
+  void tmpfsCanBeReadOnly() throws IOException {
+    assertThat(text(web("tmpfs: '/t:ro,nosuid,mode=1777'"))).contains("mountPath:/t,readOnly:true");
+    assertThat(diagnostics.restrictions()).isEmpty();
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "user: postgres",
