@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import kontiki.base.text.GoDurationParser;
 import kontiki.base.time.Poller;
-import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
-import kontiki.orchestrator.apiserver.audit.AuditPolicy;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AggregatorClientCertOptions;
@@ -213,11 +210,6 @@ public final class ApiServerCommand implements Callable<Integer> {
   List<String> startupFileProblems() throws IOException {
     List<String> problems = new ArrayList<>();
     var _ = tracing.settings(problems::add);
-    AuditConfiguration auditing = audit.audit();
-    if (auditing != null) {
-      Path policy = auditing.policy();
-      problems.addAll(AuditPolicy.unknownFields(policy.toString(), Files.readAllBytes(policy)));
-    }
     return problems;
   }
 

@@ -17,9 +17,14 @@ public final class UnknownFields {
    * @param known the names of all fields, separated by spaces
    */
   public static List<String> problems(String file, JsonObject document, String known) {
-    return find(document, Set.of((known + " apiVersion kind").split(" ")))
+    return names(document, known).stream()
         .map(name -> file + " has the unknown field " + name + ", which has no effect")
         .toList();
+  }
+
+  /** Returns the names that {@link #problems} reports. */
+  public static List<String> names(JsonObject document, String known) {
+    return find(document, Set.of((known + " apiVersion kind").split(" "))).toList();
   }
 
   private static Stream<String> find(@Nullable Object value, Set<String> known) {

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -18,6 +19,9 @@ import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
  */
 public record AuditPolicy(List<Rule> rules) {
   private static final String VERSION = "audit.k8s.io/v1";
+  private static final String FIELDS =
+      "rules omitStages omitManagedFields level users userGroups verbs namespaces resources group"
+          + " resourceNames nonResourceURLs";
 
   /** How much of a request is logged. Each level includes the previous ones. */
   public enum Level {
@@ -57,8 +61,8 @@ public record AuditPolicy(List<Rule> rules) {
     static GroupResources of(JsonObject resources) {
       return new GroupResources(
           resources.string("group", ""),
-          resources.strings("resources"),
-          resources.strings("resourceNames"));
+          items(resources, "resources", String.class),
+          items(resources, "resourceNames", String.class));
     }
 
     boolean matches(AuthorizationAttributes request) {
@@ -122,17 +126,26 @@ public record AuditPolicy(List<Rule> rules) {
   /** Parses a policy in YAML or JSON, or throws IllegalArgumentException if it is invalid. */
   public static AuditPolicy parse(byte[] text) {
     JsonObject policy;
+    List<String> duplicates = new ArrayList<>();
     try {
-      policy = Yaml.parseObject(text, JsonLimits.REQUEST, AuditPolicy::rejectDuplicate);
+      policy = Yaml.parseObject(text, JsonLimits.REQUEST, duplicates::add);
     } catch (TreeSyntaxException e) {
       throw new IllegalArgumentException("invalid YAML: " + e.getMessage(), e);
+    }
+    if (!duplicates.isEmpty()) {
+      throw new IllegalArgumentException("invalid YAML: " + String.join("; ", duplicates));
     }
     String version = policy.string("apiVersion", "");
     if (!version.equals(VERSION) || !policy.string("kind", "").equals("Policy")) {
       throw new IllegalArgumentException("expected apiVersion: " + VERSION + ", kind: Policy");
     }
+    List<String> unknown = UnknownFields.names(policy, FIELDS);
+    if (!unknown.isEmpty()) {
+      throw new IllegalArgumentException(
+          "unknown fields; correct or remove them: " + String.join(", ", unknown));
+    }
     List<Rule> rules = new ArrayList<>();
-    for (JsonObject rule : policy.objects("rules")) {
+    for (JsonObject rule : items(policy, "rules", JsonObject.class)) {
       rules.add(rule(policy, rule, "rules[" + rules.size() + "]"));
     }
     if (rules.isEmpty()) {
@@ -141,17 +154,17 @@ public record AuditPolicy(List<Rule> rules) {
     return new AuditPolicy(List.copyOf(rules));
   }
 
-  /** Returns the unknown fields of a valid policy. A rule may then match more than it should. */
-  public static List<String> unknownFields(String file, byte[] text) {
-    return UnknownFields.problems(
-        file,
-        Yaml.parseObject(text, JsonLimits.REQUEST, _ -> {}),
-        "rules omitStages omitManagedFields level users userGroups verbs namespaces resources group"
-            + " resourceNames nonResourceURLs");
-  }
-
-  private static void rejectDuplicate(String field) {
-    throw new IllegalArgumentException(field + ": duplicate field");
+  /** A rule without one of its conditions would match more requests, and could hide them. */
+  private static <T> List<T> items(JsonObject object, String key, Class<T> type) {
+    Object value = object.get(key);
+    if (value == null) {
+      return List.of();
+    }
+    if (value instanceof JsonArray list && list.stream().allMatch(type::isInstance)) {
+      return list.stream().map(type::cast).toList();
+    }
+    throw new IllegalArgumentException(
+        key + ": must be a list of " + (type == String.class ? "strings" : "maps"));
   }
 
   private static Rule rule(JsonObject policy, JsonObject rule, String fieldPath) {
@@ -162,7 +175,7 @@ public record AuditPolicy(List<Rule> rules) {
         rule.has("omitManagedFields")
             ? rule.bool("omitManagedFields")
             : policy.bool("omitManagedFields");
-    List<String> paths = rule.strings("nonResourceURLs");
+    List<String> paths = items(rule, "nonResourceURLs", String.class);
     boolean ofResources = rule.has("resources") || rule.has("namespaces");
     if (ofResources && !paths.isEmpty()) {
       throw new IllegalArgumentException(
@@ -171,11 +184,11 @@ public record AuditPolicy(List<Rule> rules) {
     }
     return new Rule(
         new AuditSettings(level(rule, fieldPath), omitted, omitFields),
-        rule.strings("users"),
-        rule.strings("userGroups"),
-        rule.strings("verbs"),
-        rule.strings("namespaces"),
-        rule.objects("resources").stream().map(GroupResources::of).toList(),
+        items(rule, "users", String.class),
+        items(rule, "userGroups", String.class),
+        items(rule, "verbs", String.class),
+        items(rule, "namespaces", String.class),
+        items(rule, "resources", JsonObject.class).stream().map(GroupResources::of).toList(),
         paths);
   }
 
@@ -192,7 +205,7 @@ public record AuditPolicy(List<Rule> rules) {
 
   private static List<Stage> stages(JsonObject of, String field) {
     List<Stage> stages = new ArrayList<>();
-    for (String text : of.strings("omitStages")) {
+    for (String text : items(of, "omitStages", String.class)) {
       stages.add(
           Arrays.stream(Stage.values())
               .filter(stage -> stage.text.equals(text))

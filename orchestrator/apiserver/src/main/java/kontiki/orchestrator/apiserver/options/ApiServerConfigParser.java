@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.options;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -22,8 +23,13 @@ final class ApiServerConfigParser {
   }
 
   static JsonObject parse(byte[] text) {
+    List<String> duplicates = new ArrayList<>();
     try {
-      return Yaml.parseObject(text, JsonLimits.REQUEST, field -> {});
+      JsonObject document = Yaml.parseObject(text, JsonLimits.REQUEST, duplicates::add);
+      if (!duplicates.isEmpty()) {
+        throw new IllegalArgumentException("invalid YAML: " + String.join("; ", duplicates));
+      }
+      return document;
     } catch (TreeSyntaxException e) {
       throw new IllegalArgumentException("invalid YAML: " + e.getMessage(), e);
     }

@@ -1,7 +1,9 @@
 package kontiki.orchestrator.apiserver.options;
 
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.compileAt;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.field;
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.invalidField;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.items;
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.rejectUnknownFields;
 
 import com.google.re2j.Pattern;
@@ -57,7 +59,7 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
         ApiServerConfigParser.read(text, "AuthenticationConfiguration", "jwt", "anonymous");
     List<Issuer> issuers = new ArrayList<>();
     Set<URI> urls = new HashSet<>();
-    for (JsonObject each : file.objects("jwt")) {
+    for (JsonObject each : items(file, "jwt", JsonObject.class)) {
       String path = "jwt[" + issuers.size() + "]";
       Issuer issuer = issuer(each, path, algorithms);
       if (!urls.add(issuer.issuer().url())) {
@@ -65,7 +67,7 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
       }
       issuers.add(issuer);
     }
-    return new AuthenticationConfigFile(issuers, anonymous(file.object("anonymous")));
+    return new AuthenticationConfigFile(issuers, anonymous(file));
   }
 
   /**
@@ -81,13 +83,14 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
     return reloaded.issuers;
   }
 
-  private static @Nullable AnonymousAccess anonymous(@Nullable JsonObject anonymous) {
-    if (anonymous == null) {
+  private static @Nullable AnonymousAccess anonymous(JsonObject file) {
+    if (file.get("anonymous") == null) {
       return null;
     }
+    JsonObject anonymous = field(file, "anonymous", JsonObject.class, new JsonObject());
     rejectUnknownFields(anonymous, "anonymous", "enabled", "conditions");
     List<String> paths = new ArrayList<>();
-    for (JsonObject condition : anonymous.objects("conditions")) {
+    for (JsonObject condition : items(anonymous, "conditions", JsonObject.class)) {
       rejectUnknownFields(condition, "anonymous.conditions", "path");
       paths.add(condition.string("path", ""));
     }
@@ -128,7 +131,8 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
                   discoveryUrl.isEmpty()
                       ? OidcIssuer.defaultDiscoveryUrl(url)
                       : ApiServerFlagParser.uri("discoveryURL", discoveryUrl);
-              return new OidcIssuer(url, discovery, issuer.strings("audiences"), algorithms, rules);
+              return new OidcIssuer(
+                  url, discovery, items(issuer, "audiences", String.class), algorithms, rules);
             });
     String egress = ApiServerConfigParser.field(issuer, "egressSelectorType", String.class, "");
     if (!Set.of("", EgressSelector.CLUSTER, EgressSelector.CONTROL_PLANE).contains(egress)) {
@@ -140,7 +144,7 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
   private static OidcClaimRules rules(JsonObject jwt, String path) {
     Map<String, String> required = new LinkedHashMap<>();
     List<ValidationRule> claims = new ArrayList<>();
-    for (JsonObject rule : jwt.objects("claimValidationRules")) {
+    for (JsonObject rule : items(jwt, "claimValidationRules", JsonObject.class)) {
       String fieldPath = path + ".claimValidationRules";
       if (rule.has("expression")) {
         rejectUnknownFields(rule, fieldPath, "expression", "message");
@@ -149,11 +153,14 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
                 rule, fieldPath, text -> IdentityExpressions.ofClaims(text, "bool", "dyn")));
       } else {
         rejectUnknownFields(rule, fieldPath, "claim", "requiredValue");
-        required.put(rule.string("claim", ""), rule.string("requiredValue", ""));
+        String claim = rule.string("claim", "");
+        if (required.put(claim, field(rule, "requiredValue", String.class, "")) != null) {
+          throw invalidField(fieldPath, "the claim \"" + claim + "\" has two rules");
+        }
       }
     }
     List<ValidationRule> users = new ArrayList<>();
-    for (JsonObject rule : jwt.objects("userValidationRules")) {
+    for (JsonObject rule : items(jwt, "userValidationRules", JsonObject.class)) {
       String fieldPath = path + ".userValidationRules";
       rejectUnknownFields(rule, fieldPath, "expression", "message");
       users.add(validationRule(rule, fieldPath, text -> IdentityExpressions.ofUser(text, "bool")));
@@ -178,7 +185,7 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
       throw invalidField(path + ".username", "is required");
     }
     Map<String, ClaimMapping> extra = new LinkedHashMap<>();
-    for (JsonObject each : mappings.objects("extra")) {
+    for (JsonObject each : items(mappings, "extra", JsonObject.class)) {
       rejectUnknownFields(each, path + ".extra", "key", "valueExpression");
       String key = each.string("key", "");
       if (!key.matches("[a-z0-9.-]+/[^A-Z]+") || extra.containsKey(key)) {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.options;
 
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.compileAt;
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.invalidField;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.items;
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.rejectUnknownFields;
 
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class AuthorizationConfigFile {
     JsonObject file = ApiServerConfigParser.read(text, "AuthorizationConfiguration", "authorizers");
     List<AuthorizerConfig> authorizers = new ArrayList<>();
     Set<String> seen = new HashSet<>();
-    for (JsonObject each : file.objects("authorizers")) {
+    for (JsonObject each : items(file, "authorizers", JsonObject.class)) {
       String path = "authorizers[" + authorizers.size() + "]";
       rejectUnknownFields(each, path, "type", "name", "webhook");
       String type = each.string("type", "");
@@ -116,7 +117,8 @@ final class AuthorizationConfigFile {
       throw invalidField(
           path + ".timeout", "is required and must be at most " + MAX_TIMEOUT_SECONDS + "s");
     }
-    List<Expression> conditions = conditions(webhook.objects("matchConditions"), path);
+    List<Expression> conditions =
+        conditions(items(webhook, "matchConditions", JsonObject.class), path);
     if (!conditions.isEmpty()) {
       choice(webhook, "matchConditionSubjectAccessReviewVersion", path, "v1");
     }

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.options;
 
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.invalidField;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.items;
 import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.rejectUnknownFields;
 
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public final class EncryptionConfigFile {
     JsonObject file = ApiServerConfigParser.read(text, "EncryptionConfiguration", "resources");
     EncryptionConfigFile reader = new EncryptionConfigFile();
     List<Rule> rules = new ArrayList<>();
-    for (JsonObject each : file.objects("resources")) {
+    for (JsonObject each : items(file, "resources", JsonObject.class)) {
       rules.add(reader.rule(each, "resources[" + rules.size() + "]"));
     }
     if (rules.isEmpty()) {
@@ -52,11 +53,11 @@ public final class EncryptionConfigFile {
   private Rule rule(JsonObject rule, String path) {
     rejectUnknownFields(rule, path, "resources", "providers");
     List<GroupResource> resources = new ArrayList<>();
-    for (String text : rule.strings("resources")) {
+    for (String text : items(rule, "resources", String.class)) {
       resources.add(resource(text, path + ".resources[" + resources.size() + "]"));
     }
     List<Provider> providers = new ArrayList<>();
-    for (JsonObject each : rule.objects("providers")) {
+    for (JsonObject each : items(rule, "providers", JsonObject.class)) {
       providers.add(provider(each, path + ".providers[" + providers.size() + "]"));
     }
     if (resources.isEmpty() || providers.isEmpty()) {
@@ -113,7 +114,7 @@ public final class EncryptionConfigFile {
   private static LocalKeys localKeys(Algorithm algorithm, JsonObject settings, String path) {
     rejectUnknownFields(settings, path, "keys");
     List<Key> keys = new ArrayList<>();
-    for (JsonObject each : settings.objects("keys")) {
+    for (JsonObject each : items(settings, "keys", JsonObject.class)) {
       String fieldPath = path + ".keys[" + keys.size() + "]";
       rejectUnknownFields(each, fieldPath, "name", "secret");
       String name = each.string("name", "");

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -30,6 +31,18 @@ public record WebhookKubeconfig(
     @Nullable String certificate,
     @Nullable String key,
     String token) {
+  /**
+   * Other fields are refused. If a misspelled CA were ignored, every public CA would be trusted.
+   */
+  private static final Set<String> CLUSTER_FIELDS =
+      Set.of(
+          "server",
+          "tls-server-name",
+          "insecure-skip-tls-verify",
+          "certificate-authority",
+          "certificate-authority-data",
+          "disable-compression",
+          "extensions");
 
   /**
    * Reads a kubeconfig file and the files it refers to.
@@ -48,6 +61,15 @@ public record WebhookKubeconfig(
     if (cluster.bool("insecure-skip-tls-verify")) {
       throw new IllegalArgumentException(
           file + ": insecure-skip-tls-verify is not supported: set certificate-authority");
+    }
+    for (String key : cluster.keys()) {
+      if (!CLUSTER_FIELDS.contains(key) && !"".equals(cluster.get(key))) {
+        throw new IllegalArgumentException(
+            file
+                + ": the cluster's field "
+                + key
+                + " is unknown or not supported: correct or remove it");
+      }
     }
     String token = inlineOrFile(file, user, "token", "tokenFile");
     return new WebhookKubeconfig(

@@ -61,14 +61,16 @@ class AuditPolicyTest {
   }
 
   @Test
-  void listsMisspelledFields() {
+  void rejectsConditionThatWouldBeDropped() {
     String policy =
-        """
-        {apiVersion: audit.k8s.io/v1, kind: Policy, metadata: {name: a},
-         rules: [{level: None, user: [a], resources: [{group: "", resources: [pods]}]}]}
-        """;
-    assertThat(AuditPolicy.unknownFields("p", policy.getBytes(StandardCharsets.UTF_8)))
-        .containsExactly("p has the unknown field user, which has no effect");
+        "{apiVersion: audit.k8s.io/v1, kind: Policy, metadata: {name: a}, rules: [{level: None,"
+            + " %s}]}";
+    assertThatThrownBy(
+            () -> AuditPolicy.parse(policy.formatted("user: [a]").getBytes(StandardCharsets.UTF_8)))
+        .hasMessage("unknown fields; correct or remove them: user");
+    assertThatThrownBy(
+            () -> AuditPolicy.parse(policy.formatted("users: a").getBytes(StandardCharsets.UTF_8)))
+        .hasMessage("users: must be a list of strings");
   }
 
   @Test

@@ -10,6 +10,8 @@ import java.util.Set;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Issuer;
 import kontiki.orchestrator.apiserver.authentication.ClaimMapping.Claim;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuthenticationConfigFileTest {
   private static final String HEAD =
@@ -67,6 +69,29 @@ class AuthenticationConfigFileTest {
                     + "jwt: [{issuer: {url: 'http://a.b', audiences: [c]},"
                     + " claimMappings: {username: {claim: sub, prefix: ''}}}]"))
         .hasMessageContaining("https://");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          claimValidationRules: {claim: hd, requiredValue: a}                       | must be a list
+          userValidationRules: ["user.username != 'root'"]                          | must be a map
+          claimValidationRules: [{claim: hd}], claimValidationRules: []             | claimValidationRules
+          claimValidationRules: [{claim: hd, requiredValue: a}, {claim: hd}]        | has two rules
+          """)
+  void rejectsRuleThatWouldBeDropped(String rules, String message) {
+    String jwt =
+        "jwt: [{issuer: {url: 'https://a.b', audiences: [c]}, claimMappings: {username: {claim:"
+            + " sub, prefix: ''}}, %s}]";
+    assertThatThrownBy(() -> read(HEAD + jwt.formatted(rules))).hasMessageContaining(message);
+  }
+
+  @Test
+  void rejectsAnonymousThatIsNoMap() {
+    assertThatThrownBy(() -> read(HEAD + "anonymous: false"))
+        .hasMessage("anonymous: must be a map");
   }
 
   @Test
