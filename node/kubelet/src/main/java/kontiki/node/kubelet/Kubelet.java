@@ -288,7 +288,8 @@ public final class Kubelet implements AutoCloseable {
             config.settings(),
             pods,
             new KubeletServer.Routes(
-                new KubeletAuthorizer(client, config.nodeName(), clock),
+                new KubeletAuthorizer(
+                    client, config.nodeName(), config.settings().server().reviewTtls(), clock),
                 new ContainerLogsHandler(pods, paths, clock),
                 new LogSearchHandler(new LogSearchService(logs, clock)),
                 streams,

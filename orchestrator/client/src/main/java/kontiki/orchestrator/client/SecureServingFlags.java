@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import kontiki.base.zpages.ZPages;
+import kontiki.orchestrator.client.auth.ReviewCacheTtls;
 import kontiki.orchestrator.client.internal.auth.DelegatedAccess;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
@@ -59,6 +61,27 @@ public final class SecureServingFlags {
           "The kubeconfig for reviewing the bearer tokens of clients. Default:"
               + " --authorization-kubeconfig.")
   private @Nullable Path authenticationKubeconfig;
+
+  @Option(
+      names = "--authentication-token-webhook-cache-ttl",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description = "How long to cache the user of a token (default: 10s).")
+  private Duration authenticatedTtl = Duration.ofSeconds(10);
+
+  @Option(
+      names = "--authorization-webhook-cache-authorized-ttl",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description = "How long to cache that a request is allowed (default: 10s).")
+  private Duration authorizedTtl = Duration.ofSeconds(10);
+
+  @Option(
+      names = "--authorization-webhook-cache-unauthorized-ttl",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description = "How long to cache that a request is denied (default: 10s).")
+  private Duration unauthorizedTtl = Duration.ofSeconds(10);
 
   @Option(
       names = "--authorization-kubeconfig",
@@ -199,7 +222,12 @@ public final class SecureServingFlags {
       };
     }
     Path authorization = Objects.requireNonNullElse(authorizationKubeconfig, authentication);
-    return new DelegatedAccess(authentication, authorization, identity)::admit;
+    return new DelegatedAccess(
+            authentication,
+            authorization,
+            identity,
+            new ReviewCacheTtls(authenticatedTtl, authorizedTtl, unauthorizedTtl))
+        ::admit;
   }
 
   private TlsIdentity identity(HealthFlags flags, String component, @Nullable Path clientCa)

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import kontiki.node.host.Main;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +55,50 @@ class KubeadmConfigCommandTest {
     file("apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeName: a\n");
     assertThat(run("config", "validate", "--config", file.toString())).isEqualTo(1);
     assertThat(out.toString())
-        .contains("unknown fields (check the spelling): InitConfiguration.nodeName");
+        .contains("InitConfiguration.nodeName cannot be enforced: the field is unknown");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Cluster | apiServer: {extraArgs: {enable-admission-plugins: "AlwaysPullImages,EventRateLimit"}} | apiServer.extraArgs.enable-admission-plugins.EventRateLimit
+          Cluster | apiServer: {extraArgs: {encryption-provider-config: /kms.yaml}} | apiServer.extraArgs.encryption-provider-config
+          Cluster | apiServer: {extraArgs: {authorization-policy-file: /abac}} | apiServer.extraArgs.authorization-policy-file
+          Cluster | apiServer: {extraArgs: {bind-address: 127.0.0.1}} | apiServer.extraArgs.bind-address
+          Cluster | apiServer: {extraArgs: {anonymus-auth: false}} | apiServer.extraArgs.anonymus-auth
+          Cluster | apiServer: {extraArgs: [anonymous-auth=false]} | apiServer.extraArgs
+          Cluster | apiServer: {extraArgs: [{name: anonymous-auth, vaule: false}]} | apiServer.extraArgs[].vaule
+          Cluster | apiServer: {extraEnvs: [{name: GODEBUG, value: fips140=on}]} | apiServer.extraEnvs
+          Cluster | apiServer: {anonymousAuth: false} | apiServer.anonymousAuth
+          Cluster | etcd: {external: {endpoints: ["https://127.0.0.1:1"], caFile: /ca}} | etcd.external
+          Cluster | etcd: {local: {extraArg: {tls-min-version: TLS1.3}}} | etcd.local.extraArg.tls-min-version
+          Cluster | etcd: {local: {extraArgs: {tls-min-versoin: TLS1.3}}} | etcd.local.extraArgs.tls-min-versoin
+          Cluster | encryptionAlgorithm: RSA-4096 | encryptionAlgorithm
+          Cluster | caCertificateValidityPeriod: 8760h | caCertificateValidityPeriod
+          Init | bootstrapTokens: [{usages: [signing]}] | bootstrapTokens[0].usages
+          Init | bootstrapTokens: [{expires: "2030-01-01T00:00:00Z"}] | bootstrapTokens[0].expires
+          Init | patches: {directory: /patches} | patches.directory
+          Join | nodeRegistration: {kubeletExtraArgs: {address: 127.0.0.1}} | nodeRegistration.kubeletExtraArgs.address
+          Kubelet | enableServer: false | enableServer
+          KubeProxy | iptables: {localhostNodePorts: false} | iptables.localhostNodePorts
+          KubeProxy | nodePortAddresses: [10.0.0.0/8] | nodePortAddresses
+          """)
+  void refusesPossibleRestrictionUnlessSkipped(String kind, String fields, String field)
+      throws IOException {
+    String head = "apiVersion: kubeadm.k8s.io/v1beta4\nkind: %sConfiguration\n";
+    String first = kind.startsWith("Kube") ? head.formatted("Cluster") + "---\n" : "";
+    String config = "--config=" + file(first + head.formatted(kind) + fields);
+    String skip = "--skip-setting=" + kind + "Configuration." + field;
+    // The unknown phase keeps the command from changing this host if it accepts the file.
+    String command = kind.equals("Join") ? "join" : "init";
+    assertThat(run(command, config, "--dry-run", "--skip-phases=none")).isOne();
+    assertThat(out.toString()).contains(skip);
+    assertThat(run("config", "validate", config, "--skip-setting=other")).isOne();
+    assertThat(out.toString()).endsWith(skip + "\n");
+    assertThat(run("config", "validate", config, skip)).as("%s", out).isZero();
+    assertThat(out.toString()).contains(field + " is not enforced");
   }
 
   /** The output of 'kubeadm config print join-defaults', which skips CA verification. */
@@ -96,7 +140,13 @@ class KubeadmConfigCommandTest {
                 + ": ignoring unsupported fields:"
                 + " ClusterConfiguration.kubernetesVersion\n")
         .contains("--control-plane-endpoint no endpoint is not HOST:PORT");
-    run("init", "--control-plane-endpoint", "neither this", "--config=" + file);
+    Files.writeString(file, "etcd: {external: {caFile: /ca}}", StandardOpenOption.APPEND);
+    run(
+        "init",
+        "--control-plane-endpoint",
+        "neither this",
+        "--config=" + file,
+        "--skip-setting=ClusterConfiguration.etcd.external");
     assertThat(out.toString()).contains("--control-plane-endpoint neither this is not HOST:PORT");
   }
 
@@ -151,7 +201,7 @@ class KubeadmConfigCommandTest {
           Cluster | networking: {podSubnet: 10.244.0.0/33} | 10.244.0.0/33
           Cluster | networking: {serviceSubnet: 10.96.0.0} | 10.96.0.0
           Cluster | controlPlaneEndpoint: https://a.example:6443 | HOST:PORT
-          Cluster | apiServer: {certSAN: [a.example]} | spelling): ClusterConfiguration.apiServer.certSAN
+          Cluster | apiServer: {certSAN: [a.example]} | check the spelling
           Cluster | apiServer: {certSANs: [<name>]} | DNS name
           Init | localAPIEndpoint: {advertiseAddress: <your-ip>} | IP address
           Init | localAPIEndpoint: {bindPort: 70000} | not a port

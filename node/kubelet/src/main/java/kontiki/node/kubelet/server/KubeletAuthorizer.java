@@ -9,22 +9,24 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.auth.AccessReviewAuthorizer;
 import kontiki.orchestrator.client.auth.RequestRejectedException;
 import kontiki.orchestrator.client.auth.RequestUser;
+import kontiki.orchestrator.client.auth.ReviewCacheTtls;
 import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
 
 /**
  * Authenticates and authorizes requests to the kubelet. The API server decides through a
  * SubjectAccessReview on the node's subresources (Kubernetes: kubelet authorization, Webhook mode).
- * Decisions are cached as long as in Kubernetes. Thread-safe; blocks during a review.
+ * Decisions are cached. Thread-safe; blocks during a review.
  */
 public final class KubeletAuthorizer {
   private final String node;
   private final TokenReviewAuthenticator users;
   private final AccessReviewAuthorizer reviews;
 
-  public KubeletAuthorizer(ApiClient client, String node, InstantSource clock) {
+  public KubeletAuthorizer(
+      ApiClient client, String node, ReviewCacheTtls ttls, InstantSource clock) {
     this.node = node;
-    this.users = new TokenReviewAuthenticator(client, clock);
-    this.reviews = new AccessReviewAuthorizer(client, clock);
+    this.users = new TokenReviewAuthenticator(client, ttls, clock);
+    this.reviews = new AccessReviewAuthorizer(client, ttls, clock);
   }
 
   /** See {@link TokenReviewAuthenticator#authenticate(List, String)}. */

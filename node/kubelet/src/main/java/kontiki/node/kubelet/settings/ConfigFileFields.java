@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a KubeletConfiguration, sorted into those that take effect and those that do not.
@@ -14,8 +15,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param implemented values by the path of their field
  * @param ignored warnings by the path of their field; they never quote the value of a field that is
  *     not implemented, which may be secret
+ * @param refused reasons by the path of a field that has no effect, and is unknown or restricts
+ *     access
  */
-public record ConfigFileFields(JsonObject implemented, Map<String, String> ignored) {
+public record ConfigFileFields(
+    JsonObject implemented, Map<String, String> ignored, Map<String, String> refused) {
   private static final List<String> ZERO_VALUES = List.of("", "0", "0s");
 
   /** Sorts the fields. Invalid values are ignored where the table allows it, and otherwise kept. */
@@ -36,7 +40,8 @@ public record ConfigFileFields(JsonObject implemented, Map<String, String> ignor
   }
 
   static ConfigFileFields unvalidated(JsonObject document) {
-    ConfigFileFields fields = new ConfigFileFields(new JsonObject(), new LinkedHashMap<>());
+    ConfigFileFields fields =
+        new ConfigFileFields(new JsonObject(), new LinkedHashMap<>(), new LinkedHashMap<>());
     fields.addAll("", document);
     return fields;
   }
@@ -54,11 +59,11 @@ public record ConfigFileFields(JsonObject implemented, Map<String, String> ignor
     if (found.isPresent()) {
       add(found.get(), value);
     } else if (KubeletSetting.ALL.stream().noneMatch(row -> row.field().startsWith(path + "."))) {
-      ignored.put(path, path + " is not a field of KubeletConfiguration: check the spelling");
+      refused.put(path, "it is not a field of KubeletConfiguration; check the spelling");
     } else if (value instanceof JsonObject inner) {
       addAll(path + ".", inner);
     } else {
-      ignored.put(path, path + " has no effect: it must be a map");
+      refused.put(path, "it must be a map");
     }
   }
 
@@ -68,12 +73,23 @@ public record ConfigFileFields(JsonObject implemented, Map<String, String> ignor
         implemented.put(row.field(), value);
       }
     } else if (!isUnset(value) && row.values().stream().noneMatch(one -> isSame(one, value))) {
-      // A file must not stop a node that it started before, so a refused field only warns.
-      String result =
-          row.group().status() == KubeletSetting.Status.REFUSED
-              ? " is NOT ENFORCED: "
-              : " has no effect: ";
-      ignored.put(row.field(), row.field() + result + row.group().text());
+      if (row.group().status() == KubeletSetting.Status.REFUSED) {
+        refused.put(row.field(), row.group().text());
+      } else if (row.field().equals("featureGates") && value instanceof JsonObject gates) {
+        gates.forEach(this::addFeatureGate);
+      } else {
+        ignored.put(row.field(), row.field() + " has no effect: " + row.group().text());
+      }
+    }
+  }
+
+  /** Disabling a feature can be a way to close its endpoint or to deny it to pods. */
+  private void addFeatureGate(String gate, @Nullable Object enabled) {
+    String name = "featureGates." + gate;
+    if (Boolean.TRUE.equals(enabled)) {
+      ignored.put(name, name + " has no effect: features cannot be switched");
+    } else {
+      refused.put(name, "features cannot be disabled");
     }
   }
 

@@ -10,11 +10,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.base.files.FileWatcher;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -35,6 +37,8 @@ public final class KubeletConfigFlags {
       paramLabel = "DIR",
       description = "Directory of *.conf drop-in files that override --config, in name order.")
   private @Nullable Path directory;
+
+  @Mixin private SkipSettingFlag skipped = new SkipSettingFlag();
 
   private final Map<KubeletSetting, OptionSpec> options = new LinkedHashMap<>();
 
@@ -108,6 +112,11 @@ public final class KubeletConfigFlags {
   public KubeletSettings read(JsonObject files, Consumer<String> warnings) throws IOException {
     try {
       ConfigFileFields sorted = ConfigFileFields.of(files);
+      Optional<String> refusal = skipped.check(sorted.refused(), warnings);
+      if (refusal.isPresent()) {
+        throw new IllegalArgumentException(
+            refusal.get() + " to the kubelet's flags (in a cluster, with --kubelet-arg)");
+      }
       sorted.ignored().values().forEach(warnings);
       ConfigFields fields = ConfigFields.withDefaults(sorted.implemented());
       for (Map.Entry<KubeletSetting, OptionSpec> each : options.entrySet()) {

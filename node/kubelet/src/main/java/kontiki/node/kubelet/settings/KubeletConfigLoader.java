@@ -63,14 +63,18 @@ final class KubeletConfigLoader {
 
   private static JsonObject read(Path file) throws IOException {
     JsonObject fields;
+    List<String> duplicates = new ArrayList<>();
     try {
       byte[] text = Files.readAllBytes(file);
       if (Yaml.parseAll(text, JsonLimits.REQUEST).isEmpty()) {
         throw new IOException(file + ": it is empty: add a " + KIND + ", or delete the file");
       }
-      fields = Yaml.parseObject(text, JsonLimits.REQUEST, field -> {});
+      fields = Yaml.parseObject(text, JsonLimits.REQUEST, duplicates::add);
     } catch (TreeSyntaxException e) {
       throw new IOException(file + ": " + e.getMessage(), e);
+    }
+    if (!duplicates.isEmpty()) {
+      throw new IOException(file + ": " + String.join("; ", duplicates));
     }
     if (!(fields.remove("apiVersion") instanceof String version && version.startsWith(GROUP))
         || !KIND.equals(fields.remove("kind"))) {

@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.settings;
 
+import kontiki.orchestrator.client.auth.ReviewCacheTtls;
 import kontiki.pki.transport.KubernetesTlsFlags;
 import kontiki.pki.transport.TlsParameters;
 
@@ -12,6 +13,7 @@ import kontiki.pki.transport.TlsParameters;
 public record ServerSettings(
     TlsParameters tls,
     boolean acceptsTokens,
+    ReviewCacheTtls reviewTtls,
     boolean debuggingHandlers,
     boolean systemLogs,
     boolean systemLogQueries) {
@@ -20,6 +22,10 @@ public record ServerSettings(
         KubernetesTlsFlags.parameters(
             fields.text("tlsMinVersion"), fields.texts("tlsCipherSuites")),
         fields.bool("authentication.webhook.enabled"),
+        new ReviewCacheTtls(
+            fields.duration("authentication.webhook.cacheTTL"),
+            fields.duration("authorization.webhook.cacheAuthorizedTTL"),
+            fields.duration("authorization.webhook.cacheUnauthorizedTTL")),
         fields.bool("enableDebuggingHandlers"),
         fields.bool("enableSystemLogHandler"),
         fields.bool("enableSystemLogQuery"));

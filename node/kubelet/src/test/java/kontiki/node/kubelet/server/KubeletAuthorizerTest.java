@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
@@ -48,8 +50,7 @@ class KubeletAuthorizerTest {
   @TempDir Path directory;
   private final SteppingClock clock = new SteppingClock();
   private final MemoryApi api = new MemoryApi(clock, new Random(1));
-  private final KubeletAuthorizer access =
-      new KubeletAuthorizer(new ApiClient(api), KubeletUnderTest.NODE, clock);
+  private KubeletAuthorizer access = authorizer(KubeletSettings.DEFAULT);
   private X509Certificate apiServer;
 
   @BeforeEach
@@ -60,6 +61,22 @@ class KubeletAuthorizerTest {
       apiServer =
           (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(bytes);
     }
+  }
+
+  private KubeletAuthorizer authorizer(KubeletSettings settings) {
+    return new KubeletAuthorizer(
+        new ApiClient(api), KubeletUnderTest.NODE, settings.server().reviewTtls(), clock);
+  }
+
+  @Test
+  void appliesShorterCacheTtl() {
+    JsonObject webhook = JsonObject.of("webhook", JsonObject.of("cacheAuthorizedTTL", "5s"));
+    access = authorizer(KubeletSettings.of(JsonObject.of("authorization", webhook)));
+    api.permit(USER);
+    exec();
+    api.permit();
+    clock.advance(Duration.ofSeconds(5));
+    assertThatThrownBy(this::exec).hasMessageStartingWith("Forbidden");
   }
 
   private void exec() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.auth.RequestRejectedException;
+import kontiki.orchestrator.client.auth.ReviewCacheTtls;
 import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
@@ -23,7 +24,10 @@ class TokenReviewAuthenticatorTest {
   private final FakeTokenReviewApi api =
       new FakeTokenReviewApi(new MemoryApi(clock, new Random(1)));
   private final TokenReviewAuthenticator reviews =
-      new TokenReviewAuthenticator(new ApiClient(api), clock);
+      new TokenReviewAuthenticator(
+          new ApiClient(api),
+          new ReviewCacheTtls(Duration.ofMinutes(2), Duration.ZERO, Duration.ZERO),
+          clock);
 
   @Test
   void cachesValidTokenForTwoMinutes() {

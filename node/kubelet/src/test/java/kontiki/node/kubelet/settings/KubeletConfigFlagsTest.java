@@ -255,13 +255,10 @@ class KubeletConfigFlagsTest {
       delimiter = '|',
       textBlock =
           """
-          maxPod: 5                        | maxPod is not a field
-          memorySwap: {behavior: NoSwap}   | memorySwap.behavior is not a field
-          memorySwap: NoSwap               | memorySwap has no effect: it must be a map
           maxPods: many                    | maxPods: must be a number
           allowedUnsafeSysctls: [vm.*]     | allowedUnsafeSysctls: "vm.*" is not a namespaced
           kubeletCgroups: /kubelet         | kubeletCgroups has no effect
-          enableServer: false              | enableServer is NOT ENFORCED
+          featureGates: {NodeSwap: true}   | featureGates.NodeSwap has no effect
           staticPodURLHeader: {a: [token]} | staticPodURLHeader has no effect
           """)
   void fileThatEarlierReleasesIgnoredOnlyWarns(String fields, String warning) throws IOException {
@@ -270,10 +267,38 @@ class KubeletConfigFlagsTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          seccompDefalt: true                 | seccompDefalt
+          memorySwap: {behavior: NoSwap}      | memorySwap.behavior
+          authentication: webhook             | authentication
+          enableServer: false                 | enableServer
+          address: 127.0.0.1                  | address
+          featureGates: {NodeLogQuery: false} | featureGates.NodeLogQuery
+          """)
+  void possibleRestrictionIsErrorUnlessSkipped(String fields, String name) throws IOException {
+    assertThatThrownBy(() -> readFile(fields)).hasMessageContaining("--skip-setting=" + name + " ");
+    assertThatThrownBy(() -> read("--config=" + file, "--skip-setting=other"))
+        .hasMessageContaining(name + " cannot be enforced");
+    assertThat(read("--config=" + file, "--skip-setting=" + name))
+        .isEqualTo(KubeletSettings.DEFAULT);
+    assertThat(warnings).singleElement().asString().startsWith(name + " is not enforced");
+  }
+
+  @ParameterizedTest
   @CsvSource({"seccompDefault: always", "tlsMinVersion: TLS13", "registerWithTaints: [gpu]"})
   void invalidRestrictionIsError(String fields) {
     assertThatThrownBy(() -> readFile(fields))
         .hasMessageContaining("invalid kubelet configuration");
+  }
+
+  @Test
+  void repeatedKeyDoesNotDropRestriction() {
+    assertThatThrownBy(
+            () -> readFile("authentication: {webhook: {enabled: false}}\nauthentication: {}\n"))
+        .hasMessageContainingAll(file.toString(), "authentication");
   }
 
   @Test
@@ -290,12 +315,12 @@ class KubeletConfigFlagsTest {
     Path dropIns = Files.createDirectory(directory.resolve("drop-ins"));
     Path config = Files.writeString(dropIns.resolve("config.yaml"), HEAD);
     KubeletConfigFlags flags = flags("--config=" + config, "--config-dir=" + dropIns);
-    Path dropIn = Files.writeString(dropIns.resolve("10.conf"), HEAD + "maxPod: 7");
+    Path dropIn = Files.writeString(dropIns.resolve("10.conf"), HEAD + "syncFrequency: 7s");
     Path misnamed = Files.writeString(dropIns.resolve("20.yaml"), HEAD);
     JsonObject files = flags.loadFiles();
     KubeletSettings current = flags.read(files);
     assertThat(flags.problems().toString())
-        .contains("maxPod is not a field", "20.yaml is not read");
+        .contains("syncFrequency has no effect", "20.yaml is not read");
     Files.delete(misnamed);
     Duration timeout = Duration.ofSeconds(30);
     FutureTask<Void> waiting =

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.client.auth;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -13,14 +12,11 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Json;
 
 /**
- * Authorizes requests with a SubjectAccessReview. Decisions are cached as long as in the kubelet of
- * Kubernetes. Thread-safe; blocks during a review, and throws {@link ApiException} if it fails.
+ * Authorizes requests with a SubjectAccessReview. Decisions are cached. Thread-safe; blocks during
+ * a review, and throws {@link ApiException} if it fails.
  */
 @Internal
 public final class AccessReviewAuthorizer {
-  private static final Duration AUTHORIZED_TTL = Duration.ofMinutes(5);
-  private static final Duration UNAUTHORIZED_TTL = Duration.ofSeconds(30);
-
   /** The cache is cleared when it reaches this size. */
   private static final int MAX_CACHE_SIZE = 1_000;
 
@@ -28,14 +24,16 @@ public final class AccessReviewAuthorizer {
 
   private final ApiClient client;
   private final InstantSource clock;
+  private final ReviewCacheTtls ttls;
   private final Map<AccessRequest, CachedDecision> cache = new ConcurrentHashMap<>();
 
   private record AccessRequest(RequestUser caller, String field, Map<String, String> attributes) {}
 
   private record CachedDecision(boolean allowed, Instant expiresAt) {}
 
-  public AccessReviewAuthorizer(ApiClient client, InstantSource clock) {
+  public AccessReviewAuthorizer(ApiClient client, ReviewCacheTtls ttls, InstantSource clock) {
     this.client = client;
+    this.ttls = ttls;
     this.clock = MonotonicClock.of(clock);
   }
 
@@ -64,7 +62,7 @@ public final class AccessReviewAuthorizer {
     }
     cache.put(
         request,
-        new CachedDecision(allowed, now.plus(allowed ? AUTHORIZED_TTL : UNAUTHORIZED_TTL)));
+        new CachedDecision(allowed, now.plus(allowed ? ttls.authorized() : ttls.unauthorized())));
     return allowed;
   }
 

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.client.auth;
 
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -23,12 +22,11 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Authenticates bearer tokens with a TokenReview (Kubernetes: kubelet webhook authentication).
- * Successful results are cached as long as in Kubernetes, keyed by the token's hash; the token is
- * not stored. Thread-safe; blocks during a review.
+ * Successful results are cached, keyed by the token's hash; the token is not stored. Thread-safe;
+ * blocks during a review.
  */
 @Internal
 public final class TokenReviewAuthenticator {
-  private static final Duration CACHE_TTL = Duration.ofMinutes(2);
 
   /** The cache is cleared when it reaches this size. */
   private static final int MAX_CACHE_SIZE = 1_000;
@@ -43,13 +41,15 @@ public final class TokenReviewAuthenticator {
 
   private final ApiClient client;
   private final InstantSource clock;
+  private final ReviewCacheTtls ttls;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REVIEWS);
   private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
   private record CacheEntry(RequestUser caller, Instant expiresAt) {}
 
-  public TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
+  public TokenReviewAuthenticator(ApiClient client, ReviewCacheTtls ttls, InstantSource clock) {
     this.client = client;
+    this.ttls = ttls;
     this.clock = MonotonicClock.of(clock);
   }
 
@@ -98,7 +98,7 @@ public final class TokenReviewAuthenticator {
     if (cache.size() >= MAX_CACHE_SIZE) {
       cache.clear();
     }
-    cache.put(key, new CacheEntry(caller, clock.instant().plus(CACHE_TTL)));
+    cache.put(key, new CacheEntry(caller, clock.instant().plus(ttls.authenticated())));
     return caller;
   }
 

@@ -295,6 +295,24 @@ class MigrateCommandTest {
   }
 
   @Test
+  void keepsTlsLimitsOfEtcdAndStopsForRestrictionsOfKubelets() throws Exception {
+    Files.writeString(
+        Files.createDirectories(source.root.resolve("manifests")).resolve("etcd.yaml"),
+        "spec: {containers: [{name: etcd, command: [etcd, --name=a, --tls-min-version=TLS1.3]}]}");
+    source.put(
+        "/registry/configmaps/kube-system/kubelet-config",
+        protobuf(
+            """
+            {apiVersion: v1, kind: ConfigMap, metadata: {namespace: kube-system, name: kubelet-config},
+             data: {kubelet: "{kind: KubeletConfiguration, seccompDefault: true, authentication: {webhook: {enabled: true}}}"}}
+            """));
+
+    assertThat(migrate(1)).contains("--skip-flag seccompDefault");
+    migrate(0, "--skip-flag=seccompDefault");
+    assertThat(spec().arguments().of("etcd")).containsExactly("tls-min-version=TLS1.3");
+  }
+
+  @Test
   void restartsAnInterruptedMigrationButNeverReplacesACluster() throws Exception {
     migrate(0);
     Path staging = target.root().resolve("migration");

@@ -41,7 +41,7 @@ public final class KubeletConfigDirectory {
     return dropIns().resolve("00-kubeadm.conf");
   }
 
-  private Path dropIns() {
+  public Path dropIns() {
     return root.resolve("kubelet.conf.d");
   }
 

@@ -11,6 +11,7 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.auth.AccessReviewAuthorizer;
 import kontiki.orchestrator.client.auth.RequestRejectedException;
 import kontiki.orchestrator.client.auth.RequestUser;
+import kontiki.orchestrator.client.auth.ReviewCacheTtls;
 import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsIdentity;
@@ -29,12 +30,17 @@ public final class DelegatedAccess {
   private final Path authenticationKubeconfig;
   private final Path authorizationKubeconfig;
   private final TlsIdentity server;
+  private final ReviewCacheTtls ttls;
   private @Nullable Reviewers reviewers;
 
   private record Reviewers(TokenReviewAuthenticator users, AccessReviewAuthorizer access) {}
 
   public DelegatedAccess(
-      Path authenticationKubeconfig, Path authorizationKubeconfig, TlsIdentity server) {
+      Path authenticationKubeconfig,
+      Path authorizationKubeconfig,
+      TlsIdentity server,
+      ReviewCacheTtls ttls) {
+    this.ttls = ttls;
     this.authenticationKubeconfig = authenticationKubeconfig;
     this.authorizationKubeconfig = authorizationKubeconfig;
     this.server = server;
@@ -76,8 +82,8 @@ public final class DelegatedAccess {
       // The clients stay open until the process exits, like the server.
       reviewers =
           new Reviewers(
-              new TokenReviewAuthenticator(ApiClient.connect(authentication), clock),
-              new AccessReviewAuthorizer(ApiClient.connect(authorization), clock));
+              new TokenReviewAuthenticator(ApiClient.connect(authentication), ttls, clock),
+              new AccessReviewAuthorizer(ApiClient.connect(authorization), ttls, clock));
     }
     return reviewers;
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.base.cli.GroupCommand;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.init.InitCommand;
 import kontiki.node.setup.cli.join.JoinCommand;
@@ -20,6 +21,7 @@ import kontiki.node.setup.spec.ClusterNetworkDefaults;
 import kontiki.node.setup.spec.ProgramName;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -112,11 +114,9 @@ public final class KubeadmConfigCommand extends GroupCommand {
 
   @Command(
       name = "validate",
-      description = {
-        "Validate a file without applying it. The exit code is 1 if 'init' or 'join' would reject"
-            + " it,",
-        "or if it has unknown fields."
-      })
+      description =
+          "Validate a file without applying it. The exit code is 1 if 'init' or 'join' would reject"
+              + " it.")
   static final class Validate extends HostCommand {
     @Option(
         names = ConfigFileRunner.FLAG,
@@ -124,6 +124,8 @@ public final class KubeadmConfigCommand extends GroupCommand {
         paramLabel = "FILE",
         description = "The file to validate.")
     private Path file = Path.of("");
+
+    @Mixin private SkipSettingFlag skipped = new SkipSettingFlag();
 
     @Override
     public Integer call() throws IOException {
@@ -139,12 +141,14 @@ public final class KubeadmConfigCommand extends GroupCommand {
     }
 
     private boolean check(String command, FlagsFromKubeadmConfig translation) {
-      Optional<String> error = problem(command, translation);
+      Optional<String> error =
+          ConfigFileRunner.check(file, translation, skipped, err())
+              .or(() -> problem(command, translation));
       if (error.isPresent()) {
         err().println("error: " + error.get());
         return false;
       }
-      ConfigFileRunner.warnings(file, translation).forEach(err()::println);
+
       List<String> missing = missingArguments(command, translation);
       out()
           .println(
@@ -169,9 +173,6 @@ public final class KubeadmConfigCommand extends GroupCommand {
     }
 
     private Optional<String> problem(String command, FlagsFromKubeadmConfig translation) {
-      if (!translation.unknown().isEmpty()) {
-        return Optional.of(ConfigFileRunner.unknownFieldsMessage(file, translation));
-      }
       CommandLine line =
           new CommandLine(command.equals("init") ? new InitCommand() : new JoinCommand());
       List<String> arguments = new ArrayList<>();

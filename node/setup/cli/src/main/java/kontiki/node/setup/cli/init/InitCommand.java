@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
@@ -198,6 +199,8 @@ public final class InitCommand extends HostCommand {
       description = "A kubeadm configuration file. Flags override it.")
   private @Nullable Path config;
 
+  @Mixin private SkipSettingFlag skipped = new SkipSettingFlag();
+
   @Option(
       names = KubeadmFile.KUBELET_FLAG,
       hidden = true,
@@ -214,7 +217,7 @@ public final class InitCommand extends HostCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
-      return ConfigFileRunner.run(spec, config);
+      return ConfigFileRunner.run(spec, config, skipped);
     }
     checkArguments();
     registries.check();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.join.ControlPlaneFlagStore;
@@ -136,6 +137,8 @@ public final class JoinCommand extends HostCommand {
       description = "A kubeadm JoinConfiguration file. Flags override it.")
   private @Nullable Path config;
 
+  @Mixin private SkipSettingFlag skipped = new SkipSettingFlag();
+
   @Option(
       names = KubeadmFile.KUBELET_FLAG,
       hidden = true,
@@ -158,7 +161,7 @@ public final class JoinCommand extends HostCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
-      return ConfigFileRunner.run(spec, config);
+      return ConfigFileRunner.run(spec, config, skipped);
     }
     proxyMode.check();
     cloud.check();

@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import kontiki.base.cli.RootCommand;
+import kontiki.base.cli.SkipSettingFlag;
 import kontiki.node.setup.spec.ComponentArguments;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -30,12 +33,15 @@ public final class ConfigFileRunner {
    * @return the exit code
    * @throws IOException if the file is invalid; nothing has been run
    */
-  public static int run(CommandSpec spec, Path file) throws IOException {
+  public static int run(CommandSpec spec, Path file, SkipSettingFlag skipped) throws IOException {
     Set<KubeadmKind> kinds = Objects.requireNonNull(KINDS_BY_COMMAND.get(spec.name()));
     FlagsFromKubeadmConfig translation = KubeadmFile.read(file).translate(kinds);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    warnings(file, translation).forEach(err::println);
+    Optional<String> refusal = check(file, translation, skipped, err);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
     ParseResult parsed = spec.commandLine().getParseResult();
     List<String> arguments =
         without(spec.root().commandLine().getParseResult().originalArgs(), FLAG);
@@ -61,23 +67,17 @@ public final class ConfigFileRunner {
             .anyMatch(ComponentArguments.name(flag.value())::equals);
   }
 
-  /** Returns warnings about the ignored and unknown fields of a file. */
-  public static List<String> warnings(Path file, FlagsFromKubeadmConfig translation) {
-    List<String> warnings = new ArrayList<>();
+  /**
+   * Prints warnings about dropped fields. Returns an error if one may restrict access and is not
+   * skipped.
+   */
+  public static Optional<String> check(
+      Path file, FlagsFromKubeadmConfig translation, SkipSettingFlag skipped, PrintWriter err) {
+    Consumer<String> warnings = warning -> err.println("warning: " + file + ": " + warning);
     if (!translation.ignored().isEmpty()) {
-      warnings.add(
-          "warning: %s: ignoring unsupported fields: %s"
-              .formatted(file, String.join(", ", translation.ignored())));
+      warnings.accept("ignoring unsupported fields: " + String.join(", ", translation.ignored()));
     }
-    if (!translation.unknown().isEmpty()) {
-      warnings.add("warning: " + unknownFieldsMessage(file, translation));
-    }
-    return warnings;
-  }
-
-  public static String unknownFieldsMessage(Path file, FlagsFromKubeadmConfig translation) {
-    return "%s: unknown fields (check the spelling): %s"
-        .formatted(file, String.join(", ", translation.unknown()));
+    return skipped.check(translation.refused(), warnings).map(error -> file + ": " + error);
   }
 
   private static List<String> without(List<String> arguments, String flag) {

@@ -76,10 +76,15 @@ public enum ConfigurableComponent {
     return this != KUBELET && this != PROXY;
   }
 
-  /** Returns the component whose extra flags are at this path of a kubeadm configuration. */
-  static Optional<ConfigurableComponent> atKubeadmPath(String path) {
+  /** Returns the path of the component's extra flags in a kubeadm configuration. */
+  String kubeadmPath() {
+    return kubeadmPath;
+  }
+
+  /** Returns the component that has an extra flag at this path of a kubeadm configuration. */
+  static Optional<ConfigurableComponent> containing(String path) {
     return Arrays.stream(values())
-        .filter(component -> !path.isEmpty() && component.kubeadmPath.equals(path))
+        .filter(one -> !one.kubeadmPath.isEmpty() && path.startsWith(one.kubeadmPath + "."))
         .findFirst();
   }
 

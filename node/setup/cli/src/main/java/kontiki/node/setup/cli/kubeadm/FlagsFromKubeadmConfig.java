@@ -1,16 +1,20 @@
 package kontiki.node.setup.cli.kubeadm;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A configuration file translated into a command's flags. Filled in by {@link KubeadmFile}.
  *
  * @param flags the flags for the supported fields
- * @param ignored kubeadm fields that Kontiki ignores
- * @param unknown fields that kubeadm does not have either
+ * @param ignored kubeadm fields that Kontiki ignores, and that do not restrict access
+ * @param refused reasons by the name of a field that is dropped, and is unknown or may restrict
+ *     access
  */
-public record FlagsFromKubeadmConfig(List<Flag> flags, List<String> ignored, List<String> unknown) {
+public record FlagsFromKubeadmConfig(
+    List<Flag> flags, List<String> ignored, Map<String, String> refused) {
   /**
    * A command-line flag.
    *
@@ -34,6 +38,6 @@ public record FlagsFromKubeadmConfig(List<Flag> flags, List<String> ignored, Lis
   }
 
   FlagsFromKubeadmConfig() {
-    this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    this(new ArrayList<>(), new ArrayList<>(), new LinkedHashMap<>());
   }
 }

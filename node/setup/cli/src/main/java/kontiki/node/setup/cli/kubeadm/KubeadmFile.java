@@ -33,9 +33,10 @@ public record KubeadmFile(
 
   static final String TAINTS_FLAG = "--register-with-taints";
 
+  static final String UNKNOWN_FIELD = "the field is unknown; check the spelling";
+
   private static final String GROUP = "kubeadm.k8s.io/";
   private static final Set<String> VERSIONS = Set.of("v1beta3", "v1beta4");
-  private static final String PROXY_KIND = "KubeProxyConfiguration";
 
   /** Kinds that other kubeadm commands read. */
   private static final Set<String> OTHER_COMMAND_KINDS =
@@ -71,9 +72,9 @@ public record KubeadmFile(
           throw new IOException(file + ": it has two documents of kind " + kind);
         }
       } else if (kind.equals(KubeletConfigTranslator.KIND)) {
-        object.forEach(kubelet::put);
-      } else if (kind.equals(PROXY_KIND)) {
-        object.forEach(proxy::put);
+        fill(file, kubelet, object);
+      } else if (kind.equals(KubeProxyConfigTranslator.KIND)) {
+        fill(file, proxy, object);
       } else if (!OTHER_COMMAND_KINDS.contains(kind)) {
         throw new IOException(
             "%s: %s: 'kontiki config print' shows the supported kinds"
@@ -94,6 +95,14 @@ public record KubeadmFile(
                   KubeadmKind.JOIN.kindName()));
     }
     return new KubeadmFile(file, documents, proxy, kubelet);
+  }
+
+  /** A second document would replace the restrictions of the first. */
+  private static void fill(Path file, JsonObject target, JsonObject document) throws IOException {
+    if (!target.isEmpty()) {
+      throw new IOException(file + ": it has two documents of kind " + document.get("kind"));
+    }
+    document.forEach(target::put);
   }
 
   private static void checkVersion(Path file, String kind, String version) throws IOException {
@@ -129,26 +138,22 @@ public record KubeadmFile(
                   .collect(Collectors.joining(" or ")));
     }
     dropUnusedAuditLog(translation);
-    translateProxy(translation);
+    KubeProxyConfigTranslator.translate(proxy, translation);
     KubeletConfigTranslator.translate(kubelet, translation);
     return translation;
   }
 
-  /** Only the IPVS scheduler is used. The mode is a setting of each host, with its own flag. */
-  private void translateProxy(FlagsFromKubeadmConfig translation) {
-    String scheduler = proxy.stringAt("ipvs", "scheduler");
-    if (scheduler != null && !scheduler.isEmpty()) {
-      translation
-          .flags()
-          .add(
-              new FlagsFromKubeadmConfig.Flag(
-                  ConfigurableComponent.PROXY.flag(), "ipvs-scheduler=" + scheduler));
-      translation
-          .ignored()
-          .add("all of " + PROXY_KIND + " except ipvs.scheduler, which needs --proxy-mode ipvs");
-    } else if (!proxy.isEmpty()) {
-      translation.ignored().add("all of " + PROXY_KIND);
-    }
+  /**
+   * Returns whether this is a value that kubeadm writes for a field that is unset and not a
+   * boolean.
+   */
+  static boolean isEmpty(@Nullable Object value) {
+    return switch (value) {
+      case null -> true;
+      case JsonObject object -> object.isEmpty();
+      case JsonArray list -> list.isEmpty();
+      default -> value.equals("");
+    };
   }
 
   /** Kubernetes accepts an audit log without a policy, and writes nothing to it. */
@@ -162,14 +167,6 @@ public record KubeadmFile(
 
   /** Translates the fields of one document. */
   private record FieldVisitor(KubeadmKind kind, FlagsFromKubeadmConfig translation) {
-    private static final Set<String> FEATURE_LISTS =
-        Set.of(
-            "admission-control",
-            "enable-admission-plugins",
-            "disable-admission-plugins",
-            "runtime-config",
-            "cloud-provider",
-            "controllers");
     private static final Set<String> ARGUMENTS = Set.of("extraArgs", "kubeletExtraArgs");
 
     void visitDocument(JsonObject document) {
@@ -177,6 +174,10 @@ public record KubeadmFile(
       document.remove("kind");
       if (kind == KubeadmKind.JOIN) {
         prepareJoin(document);
+      }
+      if (kind != KubeadmKind.CLUSTER && Boolean.TRUE.equals(document.get("dryRun"))) {
+        document.remove("dryRun");
+        add("--dry-run", "");
       }
       visit("", document);
     }
@@ -194,10 +195,17 @@ public record KubeadmFile(
 
     private void visit(String path, @Nullable Object value) {
       String text = text(value);
-      if (value != null && text != null && addArgument(path, text) || isUnset(value)) {
+      var flag = kind.flag(path);
+      if (flag.isEmpty() && value != null && text != null && addArgument(path, text)
+          || isEmpty(value)
+          || Boolean.FALSE.equals(value) && kind.isIgnored(path)) {
         return;
       }
-      var flag = kind.flag(path);
+      Optional<String> refusal = kind.refusal(path, text);
+      if (refusal.isPresent()) {
+        translation.refused().put(qualified(path), refusal.get());
+        return;
+      }
       if (flag.isPresent() && value instanceof JsonArray list) {
         list.strings().forEach(one -> add(flag.get(), one));
         if (flag.get().equals(TAINTS_FLAG)) {
@@ -210,39 +218,36 @@ public record KubeadmFile(
       } else if (value instanceof JsonArray list && text == null) {
         for (int i = 0; i < list.size(); i++) {
           if (isArguments(path) && list.get(i) instanceof JsonObject argument) {
+
             visit(path + "." + argument.string("name", ""), argument.get("value"));
+            argument.keys().stream()
+                .filter(key -> !key.equals("name") && !key.equals("value"))
+                .forEach(
+                    key -> translation.refused().put(qualified(path + "[]." + key), UNKNOWN_FIELD));
           } else {
             visit(path + "[" + i + "]", list.get(i));
           }
         }
       } else if (!KubeadmKind.isImpliedValue(path, String.valueOf(text))) {
-        String qualifiedPath = kind.kindName() + "." + path;
-        (kind.isIgnored(path) ? translation.ignored() : translation.unknown()).add(qualifiedPath);
+        if (kind.isIgnored(path)) {
+          translation.ignored().add(qualified(path));
+        } else {
+          translation.refused().put(qualified(path), UNKNOWN_FIELD);
+        }
       }
     }
 
-    /** Translates an extraArgs entry, if the component accepts that flag. */
+    /** Translates the field and returns true, if it is an entry of extraArgs. */
     private boolean addArgument(String path, String value) {
-      int dot = path.lastIndexOf('.');
-      String name = path.substring(dot + 1);
-      Optional<ConfigurableComponent> component =
-          ConfigurableComponent.atKubeadmPath(path.substring(0, Math.max(dot, 0)))
-              .filter(one -> one.accepts(name, value) && supports(one, name, value));
-      component.ifPresent(one -> add(one.flag(), name + "=" + value));
+      Optional<ConfigurableComponent> component = ConfigurableComponent.containing(path);
+      component.ifPresent(one ->
+          new ExtraArgTranslator(one, translation)
+              .translate(qualified(path), path.substring(one.kubeadmPath().length() + 1), value));
       return component.isPresent();
     }
 
-    /** Returns false if a flag selects a feature that the component lacks. */
-    private static boolean supports(ConfigurableComponent component, String name, String value) {
-      if (!FEATURE_LISTS.contains(name)) {
-        return true;
-      }
-      try {
-        var _ = ComponentFlagValidator.check(component, List.of(name + "=" + value));
-        return true;
-      } catch (IllegalArgumentException unsupported) {
-        return false; // The caller warns that the flag is ignored.
-      }
+    private String qualified(String path) {
+      return kind.kindName() + "." + path;
     }
 
     private void add(String flag, String value) {
@@ -251,16 +256,6 @@ public record KubeadmFile(
 
     private static boolean isArguments(String path) {
       return ARGUMENTS.contains(path.substring(path.lastIndexOf('.') + 1));
-    }
-
-    /** Returns whether this is a value that kubeadm writes for an unset field. */
-    private static boolean isUnset(@Nullable Object value) {
-      return switch (value) {
-        case null -> true;
-        case JsonObject object -> object.isEmpty();
-        case JsonArray list -> list.isEmpty();
-        default -> value.equals(false) || value.equals("");
-      };
     }
 
     /** Returns a scalar, or a list of scalars joined by commas; null for anything else. */

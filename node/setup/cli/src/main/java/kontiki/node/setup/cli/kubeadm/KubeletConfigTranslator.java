@@ -55,10 +55,13 @@ final class KubeletConfigTranslator {
     try {
       var _ = KubeletSettings.of(new ConfigFields(settings).nested());
     } catch (IllegalArgumentException invalid) {
-      translation.ignored().add("all of " + KIND + " (" + invalid.getMessage() + ")");
+      translation.refused().put(KIND, String.valueOf(invalid.getMessage()));
       return;
     }
     ignored.forEach(name -> translation.ignored().add(KIND + "." + name));
+    fields
+        .refused()
+        .forEach((name, reason) -> translation.refused().put(KIND + "." + name, reason));
     // Nodes that join later inherit the document, but must not inherit this node's taints.
     for (JsonObject taint : settings.objects("registerWithTaints")) {
       add(translation, KubeadmFile.TAINTS_FLAG, RegistrationSettings.formatTaint(taint));

@@ -97,7 +97,7 @@ record ClusterConverter(
 
   private void convertKeys(EtcdSnapshot snapshot, Path database, NetworkDetector detector)
       throws IOException {
-    CompatibilityChecker checker = new CompatibilityChecker(report);
+    CompatibilityChecker checker = new CompatibilityChecker(flags.skippedFlags, report);
     try (OfflineEncryption from = new OfflineEncryption(credentials.sourceEncryption());
         OfflineEncryption to = new OfflineEncryption(credentials.targetEncryption());
         FileChannel out =

@@ -1,17 +1,39 @@
 package kontiki.node.setup.cli.migrate;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import kontiki.node.kubelet.settings.ConfigFields;
+import kontiki.node.kubelet.settings.ConfigFileFields;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.DefinitionRules;
+import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Warnings;
+import kontiki.orchestrator.api.yaml.Yaml;
 import org.jspecify.annotations.Nullable;
 
 /** Reports what an object uses that Kontiki lacks. See docs/compatibility.md. */
-record CompatibilityChecker(MigrationReport report) {
+record CompatibilityChecker(List<String> skipped, MigrationReport report) {
+  private static final List<String> KUBELET_RESTRICTIONS =
+      List.of(
+          "address",
+          "authentication.webhook.enabled",
+          "defaultPodSysctls",
+          "enableDebuggingHandlers",
+          "enableServer",
+          "enableSystemLogHandler",
+          "imagePullCredentialsVerificationPolicy",
+          "podPidsLimit",
+          "seccompDefault",
+          "tlsCipherSuites",
+          "tlsCurvePreferences",
+          "tlsMinVersion");
+
   private static final Set<String> VOLUME_SOURCES = Set.of("csi", "hostPath", "local", "nfs");
 
   /** The plugins that change responses, and forwarding to other servers than the node's. */
@@ -38,6 +60,8 @@ record CompatibilityChecker(MigrationReport report) {
       case "ConfigMap" -> {
         if (key.name().equals("kube-system/coredns")) {
           checkCorefile(subject, object.objectOrEmpty("data").string("Corefile", ""));
+        } else if (key.name().equals("kube-system/kubelet-config")) {
+          checkKubeletConfig(subject, object.stringOrEmpty("data", "kubelet"));
         }
       }
       case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Job" ->
@@ -79,6 +103,34 @@ record CompatibilityChecker(MigrationReport report) {
           subject,
           "a static pod stops when its node is replaced, and a virtual IP that it holds is lost:"
               + " keep its manifest for node-settings/NODE/manifests");
+    }
+  }
+
+  /** The ConfigMap is replaced, so the nodes that replace kubeadm's would lose these settings. */
+  private void checkKubeletConfig(String subject, String text) {
+    ConfigFileFields fields;
+    try {
+      fields =
+          ConfigFileFields.of(
+              Yaml.parseObject(text.getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST, _ -> {}));
+    } catch (TreeSyntaxException invalid) {
+      report.warn(
+          subject, "it is invalid, so its settings were not checked: " + invalid.getMessage());
+      return;
+    }
+    for (String name : KUBELET_RESTRICTIONS) {
+      boolean isSet =
+          fields.refused().containsKey(name)
+              || fields.implemented().has(name)
+                  && !new ConfigFields(fields.implemented())
+                      .texts(name)
+                      .equals(KubeletSettings.DEFAULT.fields().texts(name));
+      if (isSet && !skipped.contains(name)) {
+        report.error(
+            subject,
+            "Kontiki's kubelets do not inherit %1$s: plan to set it in kubelet.conf.d before each joins, and use --skip-flag %1$s"
+                .formatted(name));
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import kontiki.node.setup.cli.kubeadm.ComponentFlagValidator;
 import kontiki.node.setup.cli.kubeadm.ConfigurableComponent;
 import kontiki.node.setup.spec.ComponentArguments;
@@ -57,9 +58,21 @@ record FlagTranslator(List<String> skipped, boolean kubeletInsecureTls, Migratio
     // Kontiki's StorageClass would become the default, and upstream kubelets cannot mount its PVs.
     controllers.add("node-disk-class=");
     return ComponentArguments.NONE
+        .with("etcd", source.etcd().map(this::translateEtcd).orElse(List.of()))
         .with("apiserver", apiServer)
         .with("controllers", controllers)
         .with("scheduler", translate(source.scheduler(), ConfigurableComponent.SCHEDULER));
+  }
+
+  /** The other restrictions of etcd are about its CAs, which are replaced. */
+  private List<String> translateEtcd(StaticPodManifest manifest) {
+    List<String> flags =
+        Stream.of("tls-min-version", "cipher-suites")
+            .filter(name -> !skipped.contains(name))
+            .flatMap(name -> manifest.value(name).map(value -> name + "=" + value).stream())
+            .toList();
+    check(manifest, ConfigurableComponent.ETCD, flags);
+    return flags;
   }
 
   /** kube-apiserver listens on all addresses by default, which a virtual IP relies on. */

@@ -8,21 +8,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** The manifests of the control plane that is being migrated. */
+/**
+ * The manifests of the control plane that is being migrated. That of etcd is absent if it is
+ * external.
+ */
 record KubeadmControlPlane(
-    StaticPodManifest apiServer, StaticPodManifest controllerManager, StaticPodManifest scheduler) {
+    StaticPodManifest apiServer,
+    StaticPodManifest controllerManager,
+    StaticPodManifest scheduler,
+    Optional<StaticPodManifest> etcd) {
 
   static KubeadmControlPlane read(Path directory) throws IOException {
     return new KubeadmControlPlane(
         StaticPodManifest.read(directory, "kube-apiserver"),
         StaticPodManifest.read(directory, "kube-controller-manager"),
-        StaticPodManifest.read(directory, "kube-scheduler"));
+        StaticPodManifest.read(directory, "kube-scheduler"),
+        StaticPodManifest.find(directory, "etcd"));
   }
 
   /** Throws if the kubelet still runs a component, whose later writes would be lost. */

@@ -51,6 +51,8 @@ final class MigrationFlags {
   @Option(
       names = "--skip-flag",
       paramLabel = "NAME",
-      description = "Leave out a flag of the old control plane, named without dashes. Repeatable.")
+      description =
+          "Leave out a flag of the old control plane, named without dashes, or a field of"
+              + " kubelet-config. Repeatable.")
   List<String> skippedFlags = new ArrayList<>();
 }

@@ -29,23 +29,30 @@ record StaticPodManifest(Path file, Map<String, List<String>> flags, Map<Path, P
   /** The directory that the operator moves a manifest to in order to stop its pod. */
   static final String STOPPED = "manifests.stopped";
 
-  static StaticPodManifest read(Path kubernetesDirectory, String component) throws IOException {
+  static Optional<StaticPodManifest> find(Path kubernetesDirectory, String component)
+      throws IOException {
     for (String directory : List.of(ACTIVE, STOPPED)) {
       Path file = kubernetesDirectory.resolve(directory).resolve(component + ".yaml");
       if (!Files.notExists(file)) {
         try {
-          return parse(file, component);
+          return Optional.of(parse(file, component));
         } catch (TreeSyntaxException malformed) {
           throw new IOException(file + ": " + malformed.getMessage(), malformed);
         }
       }
     }
-    throw new IOException(
-        "there is no %s.yaml in %s or %s: run this on a kubeadm control plane node, or set --kubernetes-dir"
-            .formatted(
-                component,
-                kubernetesDirectory.resolve(ACTIVE),
-                kubernetesDirectory.resolve(STOPPED)));
+    return Optional.empty();
+  }
+
+  static StaticPodManifest read(Path kubernetesDirectory, String component) throws IOException {
+    return find(kubernetesDirectory, component)
+        .orElseThrow(() ->
+            new IOException(
+                "there is no %s.yaml in %s or %s: run this on a kubeadm control plane node, or set --kubernetes-dir"
+                    .formatted(
+                        component,
+                        kubernetesDirectory.resolve(ACTIVE),
+                        kubernetesDirectory.resolve(STOPPED))));
   }
 
   private static StaticPodManifest parse(Path file, String component) throws IOException {

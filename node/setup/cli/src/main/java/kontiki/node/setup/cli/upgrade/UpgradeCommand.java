@@ -183,6 +183,7 @@ public final class UpgradeCommand extends GroupCommand {
           printUpToDate(plan, out);
           return 0;
         }
+        SavedSettingsCheck.require(cluster);
         List<String> otherServers = ComponentRollingRestart.otherApiServers(cluster);
         boolean interruptsApi =
             cluster.hasControlPlane()

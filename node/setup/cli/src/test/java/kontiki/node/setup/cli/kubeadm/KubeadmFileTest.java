@@ -101,7 +101,7 @@ class KubeadmFileTest {
             "ClusterConfiguration.apiServer.extraArgs.audit-log-path",
             "InitConfiguration.bootstrapTokens[1].token",
             "InitConfiguration.nodeRegistration.criSocket");
-    assertThat(translation.unknown()).isEmpty();
+    assertThat(translation.refused()).isEmpty();
   }
 
   @Test
@@ -147,10 +147,43 @@ class KubeadmFileTest {
             "--scheduler-arg=bind-address=0.0.0.0",
             "--scheduler-arg=scheduler-name=second");
     assertThat(translation.ignored())
-        .containsExactly(
-            "ClusterConfiguration.apiServer.extraArgs.profiling",
+        .containsExactly("ClusterConfiguration.apiServer.extraArgs.profiling");
+    assertThat(translation.refused())
+        .containsOnlyKeys(
             "ClusterConfiguration.apiServer.extraArgs.max-connection-bytes-per-sec",
-            "ClusterConfiguration.apiServer.extraArgs.runtime-config");
+            "ClusterConfiguration.apiServer.extraArgs.runtime-config.resource.k8s.io/v1beta1");
+  }
+
+  @Test
+  void unsupportedPluginDoesNotDropTheOthers() throws IOException {
+    String plugins = "enable-admission-plugins: AlwaysPullImages,EventRateLimit";
+    FlagsFromKubeadmConfig translation =
+        translate(CLUSTER.replace("audit-log-path: /var/log/audit.log", plugins), INIT);
+    assertThat(args(translation))
+        .contains("--apiserver-arg=enable-admission-plugins=AlwaysPullImages");
+    assertThat(translation.refused())
+        .containsOnlyKeys(
+            "ClusterConfiguration.apiServer.extraArgs.enable-admission-plugins.EventRateLimit");
+  }
+
+  @Test
+  void acceptsHardeningThatIsInForceAnyway() throws IOException {
+    String text =
+        """
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: ClusterConfiguration
+        caCertificateValidityPeriod: 87600h0m0s
+        encryptionAlgorithm: RSA-2048
+        controllerManager: {extraArgs: {bind-address: 127.0.0.1, profiling: false}}
+        etcd: {local: {dataDir: /var/lib/etcd, extraArgs: {client-cert-auth: true, auto-tls: false}}}
+        ---
+        {apiVersion: kubeadm.k8s.io/v1beta4, kind: InitConfiguration, dryRun: true}
+        ---
+        {kind: KubeProxyConfiguration, mode: nftables, nodePortAddresses: null}
+        """;
+    FlagsFromKubeadmConfig translation = translate(text, INIT);
+    assertThat(translation.refused()).isEmpty();
+    assertThat(args(translation)).containsExactly("--dry-run");
   }
 
   @Test
@@ -200,7 +233,7 @@ class KubeadmFileTest {
   @Test
   void reportsPossibleTypos() throws IOException {
     FlagsFromKubeadmConfig translation = translate(CLUSTER.replace("podSubnet", "podSubent"), INIT);
-    assertThat(translation.unknown()).containsExactly("ClusterConfiguration.networking.podSubent");
+    assertThat(translation.refused()).containsOnlyKeys("ClusterConfiguration.networking.podSubent");
   }
 
   @Test
@@ -226,7 +259,7 @@ systemReserved: {cpu: 100m}
 
     FlagsFromKubeadmConfig wrong = translate(file.replace("cpu:", "wind:"), INIT);
     assertThat(wrong.flags()).isEqualTo(translate(CLUSTER, INIT).flags());
-    assertThat(wrong.ignored().getLast()).contains("cannot reserve \"wind\"");
+    assertThat(wrong.refused().get("KubeletConfiguration")).contains("cannot reserve \"wind\"");
   }
 
   @Test
@@ -265,6 +298,9 @@ systemReserved: {cpu: 100m}
         new String[][] {
           {CLUSTER.replace("v1beta3", "v1beta1"), "has apiVersion kubeadm.k8s.io/v1beta1: use"},
           {CLUSTER + "---\n" + CLUSTER, "two documents of kind ClusterConfiguration"},
+          {
+            CLUSTER + "---\nkind: KubeletConfiguration\n".repeat(2), "two documents of kind Kubelet"
+          },
           {CLUSTER + "networking: {}\n", "key \"networking\" already set in map"},
           {CLUSTER + "\tdns: {}\n", "error converting YAML"},
           {"kind: Pod\n", "unknown kind Pod"},

@@ -77,6 +77,10 @@ public final class ContainerdDropIns {
       try {
         state.put("accepted", check(files, base));
       } catch (RejectedException rejected) {
+        if (!Files.exists(stateFile)) {
+          // A new node would run its pods without the files, which may choose a sandboxed runtime.
+          throw new IOException(rejected.getMessage() + ". Correct or delete the file", rejected);
+        }
         state.put("error", rejected.getMessage());
       }
       PrivateFiles.write(stateFile, Json.writeIndented(state));

@@ -2,6 +2,7 @@ package kontiki.node.setup.host.containerd;
 
 import static kontiki.node.setup.host.containerd.ContainerdConfiguration.CRI;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +77,11 @@ class ContainerdConfigurationTest {
     String name = "node-settings/containerd.conf.d/mine.toml";
     put(name, "\uFEFF# saved on Windows\r\n" + line);
     ContainerdDropIns dropIns = new ContainerdDropIns(new ClusterDataDirLayout(root), "kn1");
+    assertThatThrownBy(() -> dropIns.applyTo(configuration()), "on a new node")
+        .hasMessageContaining(name + ": " + reason);
+    put(name, "");
+    var _ = dropIns.applyTo(configuration());
+    put(name, "\uFEFF# saved on Windows\r\n" + line);
     assertThat(dropIns.applyTo(configuration())).isEqualTo(configuration());
     assertThat(dropIns.error().orElseThrow()).contains(name + ": " + reason);
 
