@@ -24,17 +24,18 @@ import kontiki.pki.ca.internal.files.PkiFiles;
 
 /**
  * All files of one set's CA, as text by file name, for replication to other hosts: the CA bundle,
- * the key, the CRL and, during a rotation, the new CA. Immutable.
+ * the key, the CRL, the {@link CaChain} and, during a rotation, the new CA. Immutable.
  */
 public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   private static final String BUNDLE = "ca.crt";
   private static final String KEY = "ca.key";
   private static final String CRL = "ca.crl";
+  private static final String CHAIN = "ca.chain";
   private static final String NEXT = "next-ca.crt";
   private static final String NEXT_KEY = "next-ca.key";
 
   /** The files that a host without signing rights may have. */
-  private static final Set<String> PUBLIC = Set.of(BUNDLE, CRL);
+  private static final Set<String> PUBLIC = Set.of(BUNDLE, CRL, CHAIN);
 
   private static final int DIGEST_BYTES = 8;
 
@@ -63,11 +64,12 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         BUNDLE, directory.caCertificate(set),
         KEY, directory.caKey(set),
         CRL, Revocations.crlFile(directory.caCertificate(set)),
+        CHAIN, CaChain.file(directory.caCertificate(set)),
         NEXT, setDirectory.resolve("next").resolve(BUNDLE),
         NEXT_KEY, setDirectory.resolve("next").resolve(KEY));
   }
 
-  /** Returns a copy with only the CA bundle and the CRL, and no keys. */
+  /** Returns a copy with only the CA bundle, its chain and the CRL, and no keys. */
   public AuthorityFiles shown() {
     return new AuthorityFiles(
         set,
@@ -203,6 +205,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
               caFile, merged.stream().map(Pem::encode).collect(Collectors.joining()));
           write(files, KEY);
           write(files, CRL);
+          write(files, CHAIN);
           PkiFiles.writePublic(caFile, Objects.requireNonNull(texts.get(BUNDLE)));
           write(files, NEXT_KEY);
           write(files, NEXT);

@@ -47,6 +47,15 @@ public record CertificateKeyPair(List<X509Certificate> chain, PrivateKey key) {
     return Pem.matches(chain.getFirst(), key);
   }
 
+  /**
+   * Returns the end of the message for a key that does not match; empty unless the order is wrong.
+   */
+  public String orderHint() {
+    return chain.stream().skip(1).anyMatch(one -> Pem.matches(one, key))
+        ? ": the key's certificate is later in the chain, and must come first"
+        : "";
+  }
+
   @Override
   public String toString() {
     return "CertificateKeyPair[" + SubjectIdentity.of(chain.getFirst()) + "]";

@@ -3,9 +3,13 @@ package kontiki.pki.ca;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import kontiki.base.Internal;
@@ -14,6 +18,7 @@ import kontiki.base.Internal;
 @Internal
 public final class Certificates {
   private static final int KEY_CERT_SIGN = 5;
+  private static final int MIN_RSA_BITS = 1024;
 
   private Certificates() {}
 
@@ -53,6 +58,34 @@ public final class Certificates {
   public static boolean isCa(X509Certificate certificate) {
     boolean[] usage = certificate.getKeyUsage();
     return certificate.getBasicConstraints() >= 0 && (usage == null || usage[KEY_CERT_SIGN]);
+  }
+
+  /**
+   * @throws PkiException if TLS cannot sign with the certificate's type of key
+   */
+  public static void requireSupportedKey(X509Certificate leaf, String origin) {
+    boolean supported =
+        switch (leaf.getPublicKey()) {
+          case RSAPublicKey rsa ->
+              rsa.getAlgorithm().equals("RSA") && rsa.getModulus().bitLength() >= MIN_RSA_BITS;
+          case ECPublicKey ec -> hasNistCurve(ec);
+          case EdECPublicKey edwards -> edwards.getParams().getName().equals("Ed25519");
+          default -> false;
+        };
+    if (!supported) {
+      throw new PkiException(
+          ("%s: TLS does not support this %s key: use ECDSA with P-256, P-384 or P-521,"
+                  + " Ed25519, or RSA with at least %s bits")
+              .formatted(origin, leaf.getPublicKey().getAlgorithm(), MIN_RSA_BITS));
+    }
+  }
+
+  /** Looks for the OIDs of an EC key and of its curve, which are adjacent. */
+  private static boolean hasNistCurve(ECPublicKey key) {
+    String encoded = HexFormat.of().formatHex(key.getEncoded());
+    return encoded.contains("2a8648ce3d020106082a8648ce3d030107")
+        || encoded.contains("2a8648ce3d020106052b81040022")
+        || encoded.contains("2a8648ce3d020106052b81040023");
   }
 
   /** Returns the DNS names and IP addresses in the certificate's SANs. */

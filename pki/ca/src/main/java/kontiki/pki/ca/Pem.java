@@ -96,7 +96,7 @@ public final class Pem {
       case "PRIVATE KEY" -> KeyCodec.pkcs8(block.der(), origin);
       case "RSA PRIVATE KEY" -> KeyCodec.pkcs1(block.der(), origin);
       case "EC PRIVATE KEY" -> KeyCodec.sec1(block.der(), origin);
-      case "ENCRYPTED PRIVATE KEY" ->
+      case "ENCRYPTED PRIVATE KEY", PemBlocks.LEGACY_ENCRYPTED_KEY ->
           throw new PkiException(origin + ": the key is encrypted: decrypt it with `openssl pkey`");
       case "OPENSSH PRIVATE KEY", "DSA PRIVATE KEY" ->
           throw new PkiException(origin + ": unsupported key type " + block.label());

@@ -130,7 +130,7 @@ public final class PkiDirectory {
    * @throws PkiException if it is not a valid CA, the key does not match, or the set has another CA
    */
   public void importCa(CertificateSet set, X509Certificate ca, PrivateKey key, Instant now) {
-    new CertificateSetImporter(this, set).importCa(ca, key, now);
+    new CertificateSetImporter(this, set).importCa(List.of(ca), key, now);
   }
 
   /** Replaces the key that signs service account tokens, and the keys that verify them. */
@@ -185,6 +185,11 @@ public final class PkiDirectory {
   /** Returns the path of the set's CA bundle. */
   public Path caCertificate(CertificateSet set) {
     return root.resolve(set.directory()).resolve("ca.crt");
+  }
+
+  /** Returns the PEM bundle with which other programs verify the set's servers. */
+  public String bundleForClients(CertificateSet set) throws IOException {
+    return CaChain.bundleForClients(caCertificate(set));
   }
 
   public Path caKey(CertificateSet set) {
@@ -300,8 +305,9 @@ public final class PkiDirectory {
       Instant now)
       throws IOException {
     X509Certificate certificate = ca.issue(leaf, keys.getPublic(), validity, now);
+    String text = CaChain.encodeLeaf(certificate, caCertificate(leaf.set()));
     PkiFiles.writePrivate(key(leaf.set(), leaf.name()), CertificateAuthority.encode(keys));
-    PkiFiles.writePublic(certificate(leaf.set(), leaf.name()), Pem.encode(certificate));
+    PkiFiles.writePublic(certificate(leaf.set(), leaf.name()), text);
     return certificate;
   }
 

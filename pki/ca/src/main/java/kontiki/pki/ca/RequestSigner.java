@@ -32,7 +32,7 @@ public final class RequestSigner {
    *
    * @param usages Kubernetes usage names, such as {@code client auth}
    * @param validity the validity period, capped at the CA's expiry
-   * @return the certificate as PEM
+   * @return the certificate as PEM; for a server, followed by the {@link CaChain intermediate CAs}
    * @throws PkiException if the CA cannot be used, or a usage is unknown
    */
   public String sign(
@@ -70,7 +70,8 @@ public final class RequestSigner {
               .findFirst()
               .orElseThrow(() -> new PkiException(key + ": does not match " + certificate));
       CertificateAuthority ca = new CertificateAuthority(signer, caKey);
-      return Pem.encode(ca.issue(request.csr(), KeyUsages.of(usages), validity, now));
+      return CaChain.encodeLeaf(
+          ca.issue(request.csr(), KeyUsages.of(usages), validity, now), certificate);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

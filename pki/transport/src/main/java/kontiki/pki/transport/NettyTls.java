@@ -10,8 +10,8 @@ import java.security.interfaces.EdECKey;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import kontiki.base.Internal;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.transport.internal.tls.Ed25519KeyManager;
-import kontiki.pki.transport.internal.tls.OwnCertificateChecks;
 import kontiki.pki.transport.internal.tls.PeerSignatureAlgorithms;
 
 /**
@@ -28,7 +28,7 @@ public final class NettyTls {
    */
   public static SslContextBuilder forServer(
       PrivateKey key, List<X509Certificate> chain, String origin) {
-    OwnCertificateChecks.requireSupportedKey(chain.getFirst(), origin);
+    Certificates.requireSupportedKey(chain.getFirst(), origin);
     return needsKeyManager(key)
         ? SslContextBuilder.forServer(new Ed25519KeyManager(key, chain))
         : SslContextBuilder.forServer(key, chain);

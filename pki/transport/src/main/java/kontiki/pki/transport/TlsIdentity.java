@@ -28,6 +28,7 @@ import kontiki.base.tls.ChainVerifier.Usage;
 import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.CertificateKeyPair;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
@@ -425,9 +426,12 @@ public final class TlsIdentity {
       }
     }
     if (key != null) {
-      OwnCertificateChecks.requireSupportedKey(chain.getFirst(), origin());
+      Certificates.requireSupportedKey(chain.getFirst(), origin());
       if (!Pem.matches(chain.getFirst(), key)) {
-        throw new PkiException(describe() + ": the key does not match the certificate");
+        throw new PkiException(
+            describe()
+                + ": the key does not match the certificate"
+                + new CertificateKeyPair(chain, key).orderHint());
       }
     }
     trusted = bundles;

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.base.files.FileWatcher;
+import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +27,9 @@ public final class RootCaBundle {
     this.pem = pem;
   }
 
-  /** Loads the bundle from a file and keeps polling the file for changes. */
+  /** Loads the bundle from a file and its {@link CaChain}, and keeps watching both for changes. */
   public static RootCaBundle watching(Path file) throws IOException {
-    RootCaBundle certificates = new RootCaBundle(TextFiles.readPem(file));
+    RootCaBundle certificates = new RootCaBundle(CaChain.bundleForClients(file));
     Thread.ofVirtual().name("root-certificates").start(() -> certificates.watchFile(file));
     return certificates;
   }
@@ -53,10 +53,10 @@ public final class RootCaBundle {
 
   private void watchFile(Path file) {
     String lastError = "";
-    try (FileWatcher watcher = new FileWatcher(List.of(file))) {
+    try (FileWatcher watcher = new FileWatcher(List.of(file, CaChain.file(file)))) {
       while (true) {
         try {
-          String text = TextFiles.readPem(file);
+          String text = CaChain.bundleForClients(file);
           if (!text.equals(pem) && !Pem.certificates(text, file.toString()).isEmpty()) {
             update(text);
             LOG.info("event=root-certificates-changed file={}", file);

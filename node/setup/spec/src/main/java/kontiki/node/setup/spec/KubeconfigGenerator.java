@@ -1,7 +1,6 @@
 package kontiki.node.setup.spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -96,7 +95,7 @@ public final class KubeconfigGenerator {
         network.slot().context(),
         network.slot().context(),
         userServer(),
-        Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
+        pki.bundleForClients(CertificateSet.API_SERVER),
         credentials.chain().stream().map(Pem::encode).collect(Collectors.joining()),
         Pem.encode(credentials.key()));
   }

@@ -175,7 +175,7 @@ public record NodeJoinResourceWriter(ApiClient api) {
     String caData =
         Base64.getEncoder()
             .encodeToString(
-                Files.readString(pki.caCertificate(CertificateSet.API_SERVER))
+                pki.bundleForClients(CertificateSet.API_SERVER)
                     .getBytes(StandardCharsets.US_ASCII));
     JsonObject cluster =
         JsonObject.of(

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.TextFiles;
 
 /**
@@ -220,7 +222,8 @@ public record UserKubeconfig(Path file) {
 
   /**
    * Replaces the CAs and the credentials if the file has a copy of the administrator's entries,
-   * which is recognized by its name and a CA that both have. The server's address is kept.
+   * which is recognized by its name and a CA that both have. A shared root is not enough, because
+   * other clusters may have it too. The server's address is kept.
    */
   public void renewCopy(KubeConfig admin) throws IOException {
     if (!Files.isRegularFile(file)) {
@@ -229,7 +232,8 @@ public record UserKubeconfig(Path file) {
     String name = admin.currentContext();
     KubeConfig before = load(file);
     JsonObject copy = document(before);
-    if (Collections.disjoint(cas(copy, name), cas(document(admin), name))) {
+    if (Collections.disjoint(
+        cas(copy, name, bundle -> bundle), cas(document(admin), name, CaChain::withoutIssuers))) {
       return;
     }
     String bundle = field(document(admin), "cluster", name, CA_DATA).findFirst().orElseThrow();
@@ -245,9 +249,11 @@ public record UserKubeconfig(Path file) {
             .withCurrentContext(before.currentContext()));
   }
 
-  private static List<String> cas(JsonObject document, String cluster) {
+  private static List<String> cas(
+      JsonObject document, String cluster, UnaryOperator<String> select) {
     return field(document, "cluster", cluster, CA_DATA)
         .map(data -> new String(Base64.getMimeDecoder().decode(data), StandardCharsets.UTF_8))
+        .map(select)
         .flatMap(bundle -> Stream.of(bundle.replaceAll("\\s", "").split("-----[A-Z]+-----")))
         .filter(certificate -> !certificate.isEmpty())
         .toList();

@@ -1,12 +1,8 @@
 package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import java.util.stream.Collectors;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.ClusterAccess;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.internal.files.KubeconfigCertificates;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
@@ -70,12 +66,8 @@ public final class KubeconfigOptions {
     return url;
   }
 
-  String kubeconfig(String url, CertificateKeyPair user, List<X509Certificate> cas) {
+  String kubeconfig(String url, CertificateKeyPair user, String cas) {
     return KubeconfigCertificates.write(
-        SubjectIdentity.of(user.chain().getFirst()).name(), url, namespace(), pem(cas), user);
-  }
-
-  private static String pem(List<X509Certificate> certificates) {
-    return certificates.stream().map(Pem::encode).collect(Collectors.joining());
+        SubjectIdentity.of(user.chain().getFirst()).name(), url, namespace(), cas, user);
   }
 }

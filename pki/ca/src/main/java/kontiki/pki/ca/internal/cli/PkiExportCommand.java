@@ -5,11 +5,11 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.internal.files.KeyPairLoader;
@@ -81,8 +81,7 @@ public final class PkiExportCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 new PkiException(
                     source + ": not signed by any CA in " + dirOption.path() + ": check --dir"));
-    List<X509Certificate> cas =
-        Objects.requireNonNull(sets.sets().get(set), "certificate set").cas();
+    String cas = directory.bundleForClients(set);
     Path file =
         Objects.requireNonNull(
             format.pkcs12 == null ? format.kubeconfig : format.pkcs12, "output file");
@@ -91,17 +90,15 @@ public final class PkiExportCommand implements Callable<Integer> {
         file,
         format.pkcs12 == null
             ? kubeconfig(directory, certAndKey, set, cas).getBytes(StandardCharsets.UTF_8)
-            : Pkcs12Codec.write(certAndKey, cas, passphrase.readNew(source)));
+            : Pkcs12Codec.write(
+                certAndKey, Pem.certificates(cas, "the CA bundle"), passphrase.readNew(source)));
     PrintWriter out = spec.commandLine().getOut();
     out.println(file + ": " + SubjectIdentity.of(leaf) + ", with the CA of " + set.directory());
     return 0;
   }
 
   private String kubeconfig(
-      PkiDirectory directory,
-      CertificateKeyPair certAndKey,
-      CertificateSet set,
-      List<X509Certificate> cas)
+      PkiDirectory directory, CertificateKeyPair certAndKey, CertificateSet set, String cas)
       throws IOException {
     String server = kubeconfigOptions.server(directory);
     if (set != CertificateSet.API_SERVER) {

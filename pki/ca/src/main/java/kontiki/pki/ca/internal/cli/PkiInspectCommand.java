@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import kontiki.base.platform.Platform;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.KubeconfigCertificates;
 import kontiki.pki.ca.internal.files.Pkcs12PassphraseOption;
@@ -34,8 +33,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Describe a certificate file: subject, issuer, validity, usage, the set in --dir that it"
           + " belongs to, and any problems.",
-      "Reads certificates, chains, CSRs, CRLs and keys in PEM, DER, PKCS #7 or PKCS #12 format, and"
-          + " kubeconfigs."
+      "Reads certificates, chains, CSRs, CRLs and keys in PEM, DER, PKCS #7, PKCS #12 or JKS"
+          + " format, and kubeconfigs."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -44,7 +43,6 @@ import picocli.CommandLine.Spec;
       "  kontiki pki inspect --passphrase-file secret alice.p12"
     })
 public final class PkiInspectCommand implements Callable<Integer> {
-  private static final long MAX_FILE_BYTES = 16L << 20;
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private PkiDirOption dirOption = new PkiDirOption();
@@ -69,10 +67,7 @@ public final class PkiInspectCommand implements Callable<Integer> {
 
   private void inspect(Path file, TrustedCaSets sets, Instant now, PrintWriter out)
       throws IOException {
-    if (Files.size(file) > MAX_FILE_BYTES) {
-      throw new PkiException(file + ": is too large to be a certificate");
-    }
-    byte[] bytes = Files.readAllBytes(file);
+    byte[] bytes = PkiFileContents.bytesOf(file);
     String text = TextFiles.decodeLeniently(bytes);
     Optional<KubeconfigCertificates> kubeconfig =
         text.startsWith("-----BEGIN ") || !text.contains("clusters")

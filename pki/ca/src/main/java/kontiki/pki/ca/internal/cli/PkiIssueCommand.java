@@ -13,10 +13,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterAccess;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.CaStore;
@@ -216,7 +216,7 @@ public final class PkiIssueCommand implements Callable<Integer> {
     PkiFiles.writePrivate(
         file,
         kubeconfigOptions
-            .kubeconfig(server, user, cas.bundle(set))
+            .kubeconfig(server, user, directory.bundleForClients(set))
             .getBytes(StandardCharsets.UTF_8));
     stdout.printf(
         "%s: %s at %s, valid until %s%n",
@@ -237,14 +237,18 @@ public final class PkiIssueCommand implements Callable<Integer> {
     Instant now = InstantSource.system().instant();
     PkiFiles.createDirectories(certificateFile.toAbsolutePath().resolveSibling("."));
     X509Certificate issued;
+    Optional<KeyPair> keys = Optional.empty();
     if (csrFile == null) {
-      KeyPair keys = newKeys(leaf);
-      issued = issue(directory, leaf, keys.getPublic(), now);
-      PkiFiles.writePrivate(keyFile, CertificateAuthority.encode(keys));
+      keys = Optional.of(newKeys(leaf));
+      issued = issue(directory, leaf, keys.get().getPublic(), now);
     } else {
       issued = issue(directory, leaf, ParsedCsr.parse(TextFiles.readPem(csrFile)).key(), now);
     }
-    PkiFiles.writePublic(certificateFile, Pem.encode(issued));
+    String chain = CaChain.encodeLeaf(issued, directory.caCertificate(set));
+    if (keys.isPresent()) {
+      PkiFiles.writePrivate(keyFile, CertificateAuthority.encode(keys.get()));
+    }
+    PkiFiles.writePublic(certificateFile, chain);
     PrintWriter stdout = spec.commandLine().getOut();
     stdout.printf(
         "%s%s: %s, %s certificate of the set %s, valid until %s%n",

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
@@ -203,6 +204,7 @@ public final class CaRotation {
     if (caStore.bundle(set).size() > 1) {
       writeBundle(List.of(newCa()));
     }
+    Files.deleteIfExists(CaChain.file(directory.caCertificate(set)));
   }
 
   /** The old CA's CRL is obsolete, because none of its certificates are accepted any more. */

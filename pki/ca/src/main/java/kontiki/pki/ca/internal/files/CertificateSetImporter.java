@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
@@ -36,10 +38,12 @@ public final class CertificateSetImporter {
   /**
    * Installs the CA of the set, which must have no CA yet or this same one.
    *
+   * @param chain the CA, followed by any of its issuers, which the set does not trust
    * @param key null for an external CA
    * @throws PkiException if it cannot be the set's CA; the message says why
    */
-  public void importCa(X509Certificate ca, @Nullable PrivateKey key, Instant now) {
+  public void importCa(List<X509Certificate> chain, @Nullable PrivateKey key, Instant now) {
+    X509Certificate ca = chain.getFirst();
     String subject = ca.getSubjectX500Principal().getName();
     Certificates.caError(ca, now)
         .ifPresent(reason -> reject(subject + " cannot be used as a CA: it " + reason));
@@ -55,6 +59,11 @@ public final class CertificateSetImporter {
             caStore.markExternal(set);
           } else {
             PkiFiles.writePrivate(directory.caKey(set), Pem.encode(key));
+          }
+          if (!CaChain.isRoot(ca)) {
+            PkiFiles.writePublic(
+                CaChain.file(directory.caCertificate(set)),
+                chain.stream().map(Pem::encode).collect(Collectors.joining()));
           }
           PkiFiles.writePublic(directory.caCertificate(set), Pem.encode(ca));
           return set;
@@ -96,7 +105,7 @@ public final class CertificateSetImporter {
   /**
    * Installs a certificate and its key.
    *
-   * @param chain the leaf certificate first, then any intermediate CAs
+   * @param chain the leaf certificate first, then any of its issuers
    * @throws PkiException if they are not valid for this name; the message says why
    */
   public void importCertificate(
@@ -114,10 +123,9 @@ public final class CertificateSetImporter {
           validationError(leaf, chain, key, now)
               .ifPresent(
                   reason -> reject("the certificate cannot be used for " + name + ": " + reason));
-          StringBuilder text = new StringBuilder();
-          chain.forEach(one -> text.append(Pem.encode(one)));
+          String text = CaChain.encodeChain(chain, directory.caCertificate(set));
           PkiFiles.writePrivate(directory.key(set, name), Pem.encode(key));
-          PkiFiles.writePublic(directory.certificate(set, name), text.toString());
+          PkiFiles.writePublic(directory.certificate(set, name), text);
           return set;
         });
   }

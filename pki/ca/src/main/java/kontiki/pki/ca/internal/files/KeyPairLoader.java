@@ -30,7 +30,7 @@ public final class KeyPairLoader {
     return read(certificate, key);
   }
 
-  public static CertificateKeyPair read(Path certificate, Path key) throws IOException {
+  private static CertificateKeyPair read(Path certificate, Path key) throws IOException {
     for (Path file : List.of(certificate, key)) {
       if (!Files.exists(file)) {
         throw new PkiException(file + ": no such file");
@@ -38,7 +38,7 @@ public final class KeyPairLoader {
     }
     CertificateKeyPair pair = CertificateKeyPair.readMatching(certificate, key);
     if (!pair.keyMatches()) {
-      throw new PkiException(key + ": does not match " + certificate);
+      throw new PkiException(key + ": does not match " + certificate + pair.orderHint());
     }
     return pair;
   }

@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Reads the passphrase of a PKCS #12 file from the first line of a file, or from the terminal. It
- * is never a command-line argument, which any user of the host could read.
+ * Reads the passphrase of a key or key store from the first line of a file, or from the terminal.
+ * It is never a command-line argument, which any user of the host could read.
  */
 public final class Pkcs12PassphraseOption {
   @Option(
       names = "--passphrase-file",
       paramLabel = "FILE",
-      description = "File whose first line is the PKCS #12 passphrase (default: prompt for it).")
+      description =
+          "File whose first line is the passphrase of the key or key store (default: prompt for"
+              + " it).")
   private @Nullable Path file;
 
   /** Reads the passphrase of an existing file. */

@@ -41,7 +41,7 @@ public final class InspectionReport {
     for (PublicKey key : contents.publicKeys()) {
       report.lines.add("a public key: " + CertificateDescriber.describeKey(key));
     }
-    if (contents.hasEncryptedKey()) {
+    if (!contents.encryptedKeys().isEmpty()) {
       report.lines.add("an encrypted private key: decrypt it with `openssl pkey`");
     }
     return List.copyOf(report.lines);

@@ -25,6 +25,7 @@ import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -34,6 +35,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509CRLHolder;
@@ -41,6 +43,7 @@ import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CRLConverter;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
@@ -175,10 +178,7 @@ public final class CertificateAuthority {
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
     builder.addExtension(
         Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(subjectKey));
-    builder.addExtension(
-        Extension.authorityKeyIdentifier,
-        false,
-        identifiers.createAuthorityKeyIdentifier(certificate.getPublicKey()));
+    builder.addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier());
     return builder;
   }
 
@@ -271,7 +271,7 @@ public final class CertificateAuthority {
         sans.stream().map(CertificateAuthority::name).toArray(GeneralName[]::new));
   }
 
-  private static GeneralName name(String san) {
+  static GeneralName name(String san) {
     return SubjectAltNames.isAddress(san)
         ? new GeneralName(GeneralName.iPAddress, InetAddress.ofLiteral(san).getHostAddress())
         : new GeneralName(GeneralName.dNSName, san);
@@ -305,14 +305,21 @@ public final class CertificateAuthority {
       }
       serials.forEach(serial -> builder.addCRLEntry(serial, today, CRLReason.unspecified));
       builder.addExtension(Extension.cRLNumber, false, new CRLNumber(number));
-      builder.addExtension(
-          Extension.authorityKeyIdentifier,
-          false,
-          new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
+      builder.addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier());
       return new JcaX509CRLConverter().getCRL(builder.build(signer(key)));
     } catch (IOException | GeneralSecurityException e) {
       throw new PkiException("cannot sign the CRL: " + e.getMessage(), e);
     }
+  }
+
+  /** OpenSSL finds an issuer only by its own identifier, which need not be the key's SHA-1 hash. */
+  private AuthorityKeyIdentifier keyIdentifier() throws GeneralSecurityException {
+    SubjectKeyIdentifier own =
+        SubjectKeyIdentifier.fromExtensions(
+            new JcaX509CertificateHolder(certificate).getExtensions());
+    return own == null
+        ? new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey())
+        : new AuthorityKeyIdentifier(own.getKeyIdentifier());
   }
 
   private X500Name name() {

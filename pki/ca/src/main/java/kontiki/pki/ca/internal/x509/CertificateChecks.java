@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 
@@ -79,8 +80,14 @@ public final class CertificateChecks {
       PKIXParameters parameters = new PKIXParameters(anchors);
       parameters.setRevocationEnabled(false);
       parameters.setDate(Date.from(at));
+      // A server's chain can continue with the CA itself and its issuers.
+      List<X509Certificate> path =
+          Stream.concat(
+                  chain.stream().limit(1),
+                  chain.stream().skip(1).takeWhile(one -> !cas.contains(one)))
+              .toList();
       CertPathValidator.getInstance("PKIX")
-          .validate(CertificateFactory.getInstance("X.509").generateCertPath(chain), parameters);
+          .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
       return Optional.empty();
     } catch (CertPathValidatorException e) {
       return Optional.of(String.valueOf(e.getMessage()));

@@ -1,5 +1,6 @@
 package kontiki.pki.ca.internal.x509;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -13,6 +14,12 @@ public final class PemBlocks {
 
   /** A PEM block: the label from its BEGIN line, and its decoded content. */
   public record Block(String label, byte[] der) {}
+
+  /**
+   * The label given to a key in OpenSSL's older encrypted format. Its content is the block's whole
+   * text, because the headers are needed for decryption.
+   */
+  public static final String LEGACY_ENCRYPTED_KEY = "LEGACY ENCRYPTED PRIVATE KEY";
 
   public static String encode(String label, byte[] der) {
     String body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
@@ -42,8 +49,13 @@ public final class PemBlocks {
         throw new PkiException(origin + ": ends in the middle of a PEM block");
       }
       try {
-        byte[] der = Base64.getMimeDecoder().decode(text.substring(labelEnd + 5, end));
-        blocks.add(new Block(label, der));
+        String body = text.substring(labelEnd + 5, end);
+        if (body.contains("Proc-Type: 4,ENCRYPTED")) {
+          String whole = text.substring(begin, end) + "-----END " + label + "-----";
+          blocks.add(new Block(LEGACY_ENCRYPTED_KEY, whole.getBytes(StandardCharsets.US_ASCII)));
+        } else {
+          blocks.add(new Block(label, Base64.getMimeDecoder().decode(body)));
+        }
       } catch (IllegalArgumentException e) {
         throw new PkiException(origin + ": a PEM block is not base64", e);
       }

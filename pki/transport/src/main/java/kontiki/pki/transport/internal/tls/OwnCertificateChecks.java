@@ -2,11 +2,7 @@ package kontiki.pki.transport.internal.tls;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECPublicKey;
-import java.security.interfaces.EdECPublicKey;
-import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import kontiki.base.tls.ChainVerifier.Usage;
@@ -14,38 +10,9 @@ import kontiki.pki.ca.PkiException;
 
 /** Checks a certificate that this process is to present. Depends only on the JDK. Stateless. */
 public final class OwnCertificateChecks {
-  private static final int MIN_RSA_BITS = 1024;
   private static final String ANY_USAGE = "2.5.29.37.0";
 
   private OwnCertificateChecks() {}
-
-  /**
-   * @throws PkiException if TLS cannot sign with the certificate's type of key
-   */
-  public static void requireSupportedKey(X509Certificate leaf, String origin) {
-    boolean supported =
-        switch (leaf.getPublicKey()) {
-          case RSAPublicKey rsa ->
-              rsa.getAlgorithm().equals("RSA") && rsa.getModulus().bitLength() >= MIN_RSA_BITS;
-          case ECPublicKey ec -> hasNistCurve(ec);
-          case EdECPublicKey edwards -> edwards.getParams().getName().equals("Ed25519");
-          default -> false;
-        };
-    if (!supported) {
-      throw new PkiException(
-          ("%s: TLS does not support this %s key: use ECDSA with P-256, P-384 or P-521,"
-                  + " Ed25519, or RSA with at least %s bits")
-              .formatted(origin, leaf.getPublicKey().getAlgorithm(), MIN_RSA_BITS));
-    }
-  }
-
-  /** Looks for the OIDs of an EC key and of its curve, which are adjacent. */
-  private static boolean hasNistCurve(ECPublicKey key) {
-    String encoded = HexFormat.of().formatHex(key.getEncoded());
-    return encoded.contains("2a8648ce3d020106082a8648ce3d030107")
-        || encoded.contains("2a8648ce3d020106052b81040022")
-        || encoded.contains("2a8648ce3d020106052b81040023");
-  }
 
   /**
    * Rejects a replacement that peers would refuse for a reason that the current certificate does

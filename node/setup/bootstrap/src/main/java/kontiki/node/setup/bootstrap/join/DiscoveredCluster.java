@@ -12,6 +12,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.KeyPin;
 import kontiki.pki.ca.Pem;
 
@@ -19,7 +20,8 @@ import kontiki.pki.ca.Pem;
  * The address and CA of a cluster that a node wants to join.
  *
  * @param server the host and port of the API server
- * @param caPem the PEM of the CA that signs the API server's certificate
+ * @param caPem the PEM of the CA that signs the API server's certificate, without its issuers,
+ *     which other clusters may share
  */
 public record DiscoveredCluster(String server, String caPem) {
   private static final String SCHEME = "https://";
@@ -40,7 +42,7 @@ public record DiscoveredCluster(String server, String caPem) {
         new String(
             Base64.getMimeDecoder().decode(cluster.string("certificate-authority-data", "")),
             StandardCharsets.US_ASCII);
-    return new DiscoveredCluster(server.substring(SCHEME.length()), caPem);
+    return new DiscoveredCluster(server.substring(SCHEME.length()), CaChain.withoutIssuers(caPem));
   }
 
   /** Returns the hashes of the CA's public keys. There are several during a CA rotation. */

@@ -3,7 +3,6 @@ package kontiki.node.setup.maintenance.carotation;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -221,7 +220,7 @@ public final class CaPropagationWaiter implements CaConsumers {
   /** Returns the namespaces whose kube-root-ca.crt differs from this directory's CA. */
   private static List<String> namespacesWithOldCa(ApiClient api, PkiDirectory directory)
       throws IOException {
-    String expected = Files.readString(directory.caCertificate(CertificateSet.API_SERVER));
+    String expected = directory.bundleForClients(CertificateSet.API_SERVER);
     return api
         .resource(ConfigMap.class)
         .listAll(ListOptions.fields("metadata.name=" + ROOT_CA_CONFIG_MAP))
