@@ -308,6 +308,7 @@ class IntermediateCaTest {
   void clientsGetTheRootUntilRotationRemovesTheCa() throws Exception {
     PkiDirectory follower = PkiDirectory.empty(directory.resolve("follower"));
     String rootPem = Files.readString(root);
+    AuthorityFiles imported = AuthorityFiles.read(pki, API_SERVER);
     assertThat(RootCaBundle.watching(pki.caCertificate(API_SERVER)).pem()).contains(rootPem);
     for (int phase = 1; phase <= 3; phase++) {
       String before = admin(pki).connection().authority().pem();
@@ -321,6 +322,7 @@ class IntermediateCaTest {
       assertThat(Files.readString(pki.caCertificate(API_SERVER))).doesNotContain(rootPem);
     }
     assertThat(Pem.certificates(admin(pki).connection().authority().pem(), "admin")).hasSize(1);
+    assertThat(imported.isNewerThan(AuthorityFiles.read(pki, API_SERVER))).isFalse();
     assertThat(follower.caCertificate(API_SERVER).resolveSibling("ca.chain")).doesNotExist();
   }
 

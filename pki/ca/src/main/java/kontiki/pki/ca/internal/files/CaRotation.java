@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +143,7 @@ public final class CaRotation {
 
   /** Writes the certificate last: its presence means that the new CA is complete. */
   private void createNewCa() throws IOException {
-    var _ = caStore.load(set, clock.instant());
+    X509Certificate old = caStore.load(set, clock.instant()).certificate();
     if (Files.exists(stagedCertificate)) {
       return;
     }
@@ -153,7 +154,19 @@ public final class CaRotation {
     PkiFiles.writePublic(
         stagedCertificate,
         Pem.encode(
-            CertificateAuthority.selfSigned(generatedName(), keys, clock.instant()).certificate()));
+            CertificateAuthority.selfSigned(generatedName(), keys, creationTime(old))
+                .certificate()));
+  }
+
+  /**
+   * Control planes keep the CA that became valid last. So the new one must not be backdated to
+   * before the old one, which another program may have created minutes ago.
+   */
+  private Instant creationTime(X509Certificate old) {
+    Instant now = clock.instant();
+    Instant oldStart = old.getNotBefore().toInstant();
+    Instant earliest = oldStart.plus(CertificateAuthority.CLOCK_SKEW);
+    return oldStart.isAfter(now) || earliest.isBefore(now) ? now : earliest;
   }
 
   private void trustBoth() throws IOException {

@@ -64,7 +64,7 @@ public final class CertificateAuthority {
    * How far certificates are backdated for hosts whose clocks are behind. Backdating is capped at a
    * quarter of the validity period.
    */
-  static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+  public static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
   private static final int CRL_SIGN = 6;
 
