@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
@@ -53,6 +54,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   private @Nullable IngressRequestAuthenticator authenticator;
   private @Nullable Future<?> closeTimer;
   private @Nullable Runnable limitRelease;
+  private @Nullable Future<?> lastWrite;
   private boolean requestEnded;
   private boolean awaitsContinue;
   private boolean isClosing;
@@ -246,6 +248,10 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
       close();
     } else if (exchange != null) {
       exchange.onClientMessage(part);
+    } else if (client.multiplexed()) {
+      // Closing the stream now would discard a response that has not been sent yet.
+      part.release();
+      read();
     } else {
       discarded += part.content().readableBytes();
       part.release();
@@ -310,7 +316,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   }
 
   void write(Object message) {
-    var _ = context().write(message);
+    lastWrite = context().write(message);
   }
 
   void flush() {
@@ -339,9 +345,10 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
     exchange = null;
     if (client.multiplexed()) {
       if (!requestEnded) {
-        // The response is complete, and the rest of the request is not needed (RFC 9113, 8.1).
-        write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
-        flush();
+        // A reset is not flow-controlled, so it would overtake a body that has not been sent yet.
+        var _ = Objects.requireNonNull(lastWrite).addListener(_ -> stopRequestBody());
+        // Netty releases a closed stream only once its buffered data has been read.
+        read();
       }
     } else if (!keepsAlive) {
       close();
@@ -350,6 +357,24 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
     } else {
       closeAfter(gateway.limits().headerTimeout());
       read();
+    }
+  }
+
+  /**
+   * Tells an HTTP/2 client that the rest of its request is not needed (RFC 9113, 8.1). A small body
+   * is discarded instead: data that arrives after a reset is a stream error, and Netty closes a
+   * connection that has many of those.
+   */
+  private void stopRequestBody() {
+    if (requestEnded) {
+      return;
+    }
+    long length = HttpUtil.getContentLength(Objects.requireNonNull(request), Long.MAX_VALUE);
+    if (length <= MAX_DISCARDED_BYTES && !awaitsContinue) {
+      closeAfter(gateway.limits().headerTimeout());
+    } else {
+      write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
+      flush();
     }
   }
 
@@ -411,7 +436,10 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     LOG.debug("connection failed client={} cause={}", client.address(), cause.toString());
-    // A request in flight is notified when the connection closes.
-    var _ = ctx.close();
+    // A request in flight is notified when the channel closes. After a stream error Netty closes it
+    // with that error's code, whereas closing it here would send CANCEL.
+    if (!(cause instanceof Http2Exception.StreamException)) {
+      var _ = ctx.close();
+    }
   }
 }

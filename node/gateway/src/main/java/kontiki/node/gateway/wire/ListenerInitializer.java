@@ -2,6 +2,7 @@ package kontiki.node.gateway.wire;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -112,9 +113,11 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
                           .maxConcurrentStreams(gateway.limits().maxStreams())
                           .maxHeaderListSize(gateway.limits().maxHeaderBytes())
                           .initialWindowSize(STREAM_WINDOW_BYTES))
+                  .validateRequiredPseudoHeaders(true)
                   .gracefulShutdownTimeoutMillis(gateway.limits().drainTimeout().toMillis())
                   .build(),
-              new Http2MultiplexHandler(new StreamInitializer(client, routers)));
+              new Http2MultiplexHandler(new StreamInitializer(client, routers)),
+              new Http2ErrorHandler());
       int increment = CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE;
       var _ = ctx.channel().writeAndFlush(new DefaultHttp2WindowUpdateFrame(increment));
     } else {
@@ -184,6 +187,19 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
       handshakeFailure(ctx, cause);
+    }
+  }
+
+  /** Handles the errors of an HTTP/2 connection, which Netty would log as warnings. */
+  private static final class Http2ErrorHandler extends ChannelInboundHandlerAdapter {
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      LOG.debug(
+          "connection failed client={} cause={}", ctx.channel().remoteAddress(), cause.toString());
+      // The codec responds to a protocol error itself.
+      if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null) {
+        var _ = ctx.close();
+      }
     }
   }
 

@@ -86,6 +86,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
       connection(connection);
       frameListener(listener);
       autoAckPingFrame(false);
+      validateRequiredPseudoHeaders(true);
       initialSettings(
           new Http2Settings()
               .maxConcurrentStreams(limits.streamsPerConnection())
