@@ -32,6 +32,8 @@ import kontiki.node.gateway.objects.NginxConfigMaps;
 import kontiki.node.gateway.objects.UnsupportedAnnotations;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
+import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RouteTable;
 import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.client.Store;
 
@@ -61,6 +63,10 @@ public final class IngressMigrationCheck {
   private final IngressPlan plan;
   private final boolean hasNginxIngress;
   private final Set<String> knownClasses;
+
+  /** The origins of the routes that can take requests from a pattern. */
+  private final Set<String> overriding;
+
   private final Set<String> usedClasses = new TreeSet<>();
 
   /** The namespaces whose restrictions would no longer cover the other Ingresses of a host. */
@@ -94,6 +100,11 @@ public final class IngressMigrationCheck {
                     new ClusterInternalDestinations(
                         clusterDomain, ClusterInternalDestinations.CLOSED.guard())),
                 source::authSecret));
+    overriding =
+        plan.routes().stream()
+            .filter(RouteTable.of(plan.routes())::overridesPattern)
+            .map(RouteEntry::origin)
+            .collect(Collectors.toSet());
     for (Ingress ingress : served) {
       IngressClasses.className(ingress).ifPresent(usedClasses::add);
       String namespace = ingress.getMetadata().getNamespace();
@@ -168,6 +179,13 @@ public final class IngressMigrationCheck {
               Verdict.DIFFERS,
               "The classes %s would share one address, even if one of them is internal"
                   .formatted(String.join(", ", usedClasses))));
+    }
+    if (overriding.contains("Ingress " + Store.key(ingress))) {
+      findings.add(
+          new Finding(
+              Verdict.DIFFERS,
+              "A restricted path may get requests that ingress-nginx gives to a longer regular"
+                  + " expression. The restrictions of both rules apply to them"));
     }
     List<String> ignored = classes.ignoredAnnotations(ingress);
     if (!ignored.isEmpty()) {

@@ -107,7 +107,10 @@ final class IngressAnnotationSettings {
         annotations
             .strict("upstream-vhost", UrlTemplate::new)
             .filter(host -> !host.text().isEmpty());
-    forwardedPrefix = annotations.lenient("x-forwarded-prefix", UrlTemplate::new);
+    forwardedPrefix =
+        annotations
+            .lenient("x-forwarded-prefix", UrlTemplate::new)
+            .filter(_ -> !isNginx || rewriteTarget.isPresent());
     appRoot = annotations.lenient("app-root", IngressAnnotationSettings::appRoot);
     Optional<RouteAction> permanent = redirect(annotations, "permanent-redirect", 301);
     redirect = redirect(annotations, "temporal-redirect", 302).or(() -> permanent);

@@ -11,10 +11,12 @@ final class IngressNamespaceState {
   /** The compiled size of all regular expressions of a namespace, in instructions. */
   static final int MAX_EXPRESSION_SIZE = 100_000;
 
-  /** The hosts whose {@code ImplementationSpecific} paths are all regular expressions. */
+  /** The hosts on which an Ingress has turned the paths of others into regular expressions. */
   final Set<HostPattern> regexHosts = new HashSet<>();
 
   final Set<HostPattern> tlsHosts = new HashSet<>();
+  final NginxLocations nginxLocations = new NginxLocations();
+  final TraefikPrecedence traefik = new TraefikPrecedence();
   final BasicAuthUserReader passwordFiles;
   private long expressionSize;
 

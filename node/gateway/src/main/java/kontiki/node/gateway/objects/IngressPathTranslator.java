@@ -10,9 +10,13 @@ import kontiki.node.gateway.route.RouteRegex;
  * Translates the paths of one Ingress into path matchers.
  *
  * @param isNginx whether the defaults of ingress-nginx apply
+ * @param isTraefik whether the Ingress was written for Traefik
  */
 record IngressPathTranslator(
-    IngressNamespaceState shared, IngressProblemCollector problems, boolean isNginx) {
+    IngressNamespaceState shared,
+    IngressProblemCollector problems,
+    boolean isNginx,
+    boolean isTraefik) {
   private static final int MAX_BLOCKED_PREFIX = 100;
 
   PathMatcher path(Entry entry, IngressAnnotationSettings read) {
@@ -20,6 +24,11 @@ record IngressPathTranslator(
       return PathMatcher.REST;
     }
     boolean isIntended = read.needsRegex(entry.path());
+    if (isNginx) {
+      return shared.regexHosts.contains(entry.host())
+          ? expression(entry, isIntended)
+          : literal(entry);
+    }
     return isIntended || (shared.regexHosts.contains(entry.host()) && !entry.isLiteral())
         ? expression(entry, isIntended)
         : literal(entry);
@@ -35,15 +44,28 @@ record IngressPathTranslator(
         || literalPrefix(entry.path()).equals(entry.path())) {
       return Optional.empty();
     }
+    if (isNginx) {
+      return Optional.of(PathMatcher.startsWith(entry.path()));
+    }
     return Optional.of(entry.isLiteral() ? expression(entry, false) : literal(entry));
   }
 
   private PathMatcher literal(Entry entry) {
-    return switch (entry.type()) {
-      case "Exact" -> PathMatcher.exact(entry.path());
-      case "Prefix" -> PathMatcher.prefix(entry.path());
-      default -> isNginx ? PathMatcher.startsWith(entry.path()) : PathMatcher.prefix(entry.path());
-    };
+    String path = entry.path();
+    if (isTraefik && !entry.isExact() && path.length() > 1 && path.endsWith("/")) {
+      return new PathMatcher(PathMatcher.Kind.PREFIX, path, Optional.empty());
+    }
+    PathMatcher matcher = entry.isExact() ? PathMatcher.exact(path) : PathMatcher.prefix(path);
+    return isNginx ? matcher.normalizing() : matcher;
+  }
+
+  /** Returns whether this is an Exact path {@code /} that ingress-nginx would never reach. */
+  boolean isHiddenRoot(Entry entry) {
+    return isNginx
+        && entry.isExact()
+        && entry.path().equals("/")
+        && (shared.regexHosts.contains(entry.host())
+            || shared.nginxLocations.appRoots.contains(entry.host()));
   }
 
   /**
@@ -58,7 +80,12 @@ record IngressPathTranslator(
       return unknownPath(entry);
     }
     try {
-      return shared.compile(path, path);
+      boolean isBelowOnly =
+          isNginx
+              && !isIntended
+              && !path.endsWith("/")
+              && shared.nginxLocations.hasExactTwin(entry);
+      return shared.compile(path, isBelowOnly ? path + "/" : path);
     } catch (IllegalArgumentException e) {
       if (!isIntended) {
         return PathMatcher.startsWith(path);
@@ -99,7 +126,13 @@ record IngressPathTranslator(
         entry.type().equals("ImplementationSpecific")
             && path.expression().isEmpty()
             && !literalPrefix(entry.path()).equals(entry.path());
-    return isPattern ? widened(entry) : path;
+    if (isPattern) {
+      return widened(entry);
+    }
+    // By default, Traefik's prefix /admin also covers /admin.php.
+    return isTraefik && path.kind() == PathMatcher.Kind.PREFIX && !path.text().isEmpty()
+        ? PathMatcher.startsWith(entry.path())
+        : path;
   }
 
   /** Returns a rule with an uncompilable pattern's rank, covering all paths that it could match. */

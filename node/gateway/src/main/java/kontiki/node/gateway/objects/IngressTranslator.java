@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.IngressProblem.Reason;
@@ -38,6 +39,8 @@ final class IngressTranslator {
 
   static final RouteAction BLOCKED =
       new RouteAction.Reject(503, "this route is blocked; the events of its Ingress say why");
+  private static final RouteAction NO_RULE =
+      new RouteAction.Reject(404, "no route for this path on this host");
   private static final Logger LOG = LoggerFactory.getLogger(IngressTranslator.class);
 
   /** Of the Ingresses that have the same path on the same host, the oldest gets the requests. */
@@ -60,8 +63,12 @@ final class IngressTranslator {
       return (path + "/").startsWith(ACME_CHALLENGE + "/") && !path.contains("|");
     }
 
+    boolean isExact() {
+      return type.equals("Exact");
+    }
+
     boolean isLiteral() {
-      return type.equals("Exact") || type.equals("Prefix");
+      return isExact() || type.equals("Prefix");
     }
 
     String describe() {
@@ -76,6 +83,7 @@ final class IngressTranslator {
   private final IngressProblemCollector problems = new IngressProblemCollector();
   private final IngressPathTranslator matchers;
   private final Set<HostPattern> hosts = new LinkedHashSet<>();
+  private final Set<HostPattern> appRootHosts = new LinkedHashSet<>();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable IngressAnnotationSettings settings;
   private final Map<CanaryIngress.Slot, List<CanaryIngress.Offer>> canaries;
@@ -97,7 +105,11 @@ final class IngressTranslator {
     this.namespace = ingress.getMetadata().getNamespace();
     this.shared = shared;
     this.context = context;
-    this.matchers = new IngressPathTranslator(shared, problems, context.classes().isNginx(ingress));
+    boolean isNginx = context.classes().isNginx(ingress);
+    boolean isTraefik =
+        Stream.concat(IngressClasses.className(ingress).stream(), allAnnotations.keySet().stream())
+            .anyMatch(name -> name.contains("traefik"));
+    this.matchers = new IngressPathTranslator(shared, problems, isNginx, isTraefik && !isNginx);
   }
 
   String key() {
@@ -232,9 +244,24 @@ final class IngressTranslator {
       problems.blockHosts(
           "the locations of its server-snippet, times its hosts, are more than " + MAX_PATHS);
     }
-    entries.stream()
-        .filter(entry -> read.needsRegex(entry.path))
-        .forEach(entry -> shared.regexHosts.add(entry.host));
+    for (Entry entry : entries) {
+      if (!matchers.isNginx() || shared.nginxLocations.add(entry)) {
+        if (read.needsRegex(entry.path)) {
+          shared.regexHosts.add(entry.host);
+        }
+        if (matchers.isNginx() && read.appRoot().isPresent()) {
+          appRootHosts.add(entry.host);
+        }
+      }
+    }
+    shared.nginxLocations.appRoots.addAll(appRootHosts);
+    if (matchers.isTraefik()
+        && problems.isBlocked()
+        && !shared.traefik.addBlocked(key(), entries, read.ports())) {
+      problems.blockHosts(
+          "this namespace has more than %d blocked paths for Traefik"
+              .formatted(TraefikPrecedence.MAX_BLOCKED_PATHS));
+    }
     settings = read;
   }
 
@@ -243,6 +270,9 @@ final class IngressTranslator {
    */
   List<RouteEntry> routes(Map<PathKey, String> taken, BlockedHosts blockedHosts) {
     List<RouteEntry> routes = new ArrayList<>(ownRoutes(taken));
+    if (matchers.isNginx() && !isCanary) {
+      hosts.forEach(host -> rootRoute(host, taken).ifPresent(routes::add));
+    }
     for (HostPattern host : problems.blocksHosts() ? hosts : Set.<HostPattern>of()) {
       blockedHosts.add(host, namespace, key());
       if (!host.equals(HostPattern.EVERY)) {
@@ -250,6 +280,27 @@ final class IngressTranslator {
       }
     }
     return routes;
+  }
+
+  /**
+   * In ingress-nginx, a path that no rule of its host matches has the annotations and the default
+   * backend of the host's oldest Ingress. It never reaches a wildcard's rules or those without a
+   * host.
+   */
+  private Optional<RouteEntry> rootRoute(HostPattern host, Map<PathKey, String> taken) {
+    PathKey rest = PathKey.of(host, PathMatcher.REST, RouteMatch.Ports.BOTH);
+    if (host.equals(HostPattern.EVERY) || taken.putIfAbsent(rest, key()) != null) {
+      return Optional.empty();
+    }
+    IngressAnnotationSettings read = settings;
+    return Optional.of(
+        read == null || problems.isBlocked()
+            ? route(host, PathMatcher.REST, NO_RULE, RoutePolicy.NONE)
+            : route(
+                host,
+                PathMatcher.REST,
+                read.redirect("/").orElse(NO_RULE),
+                policy(read, host, true)));
   }
 
   private List<RouteEntry> ownRoutes(Map<PathKey, String> taken) {
@@ -283,6 +334,15 @@ final class IngressTranslator {
     List<PathMatcher> paths = entries.stream().map(entry -> matchers.path(entry, read)).toList();
     List<PathMatcher> locations = read.locations().stream().map(matchers::location).toList();
     List<RouteEntry> routes = new ArrayList<>();
+    if (matchers.isTraefik() && !problems.isBlocked()) {
+      shared
+          .traefik
+          .outranking(entries, read.ports())
+          .ifPresent(other ->
+              problems.block(
+                  "Traefik would give some of its requests to the Ingress %s, which is blocked. Correct that one first"
+                      .formatted(other)));
+    }
     if (problems.isBlocked()) {
       if (hosts.size() * locations.size() <= MAX_PATHS) {
         hosts.forEach(host -> locations.forEach(path -> routes.add(blocked(host, path))));
@@ -302,13 +362,17 @@ final class IngressTranslator {
             route(host, locations.get(i), read.locations().get(i).action(), RoutePolicy.NONE));
       }
     }
-    read.appRoot()
-        .ifPresent(action ->
-            hosts.forEach(host ->
-                routes.add(route(host, PathMatcher.exact("/"), action, policy(read, host, true)))));
+    read.appRoot().ifPresent(action -> routes.addAll(appRootRoutes(read, action)));
     for (int i = 0; i < paths.size(); i++) {
       Entry entry = entries.get(i);
       PathMatcher path = paths.get(i);
+      if (matchers.isHiddenRoot(entry)) {
+        problems.add(
+            Reason.PATH_CONFLICT,
+            "As in ingress-nginx, the Exact path / gets no requests, because the host %s has app-root or regular expressions. Use the type Prefix"
+                .formatted(entry.host));
+        continue;
+      }
       boolean isOwner =
           taken
               .computeIfAbsent(PathKey.of(entry.host, path, read.ports()), slot -> key())
@@ -319,11 +383,14 @@ final class IngressTranslator {
             "An older Ingress has the %s on the host %s and gets its requests, so the backend and annotations of this one do not apply there"
                 .formatted(entry.describe(), entry.host));
       }
+      boolean isNginxRoot =
+          matchers.isNginx() && entry.path.isEmpty() && !entry.host.equals(HostPattern.EVERY);
+      String text = isNginxRoot ? "/" : entry.path;
       RouteAction action =
-          read.redirect(entry.path)
+          read.redirect(text)
               .orElseGet(() ->
                   read.forward(
-                      entry.path, path.expression().isPresent(), backends(entry, read, isOwner)));
+                      text, path.expression().isPresent(), backends(entry, read, isOwner)));
       RoutePolicy policy = policy(read, entry.host, !entry.isAcmeChallenge());
       routes.add(route(entry.host, path, action, policy));
       if (!policy.access().equals(RouteAccessRestrictions.OPEN)) {
@@ -333,6 +400,16 @@ final class IngressTranslator {
       }
     }
     return routes;
+  }
+
+  /** ingress-nginx redirects before it looks at any other annotation. */
+  private List<RouteEntry> appRootRoutes(IngressAnnotationSettings read, RouteAction action) {
+    PathMatcher root = PathMatcher.exact("/");
+    return matchers.isNginx()
+        ? appRootHosts.stream()
+            .map(host -> route(host, root.normalizing(), action, RoutePolicy.NONE))
+            .toList()
+        : hosts.stream().map(host -> route(host, root, action, policy(read, host, true))).toList();
   }
 
   private List<RouteAction.WeightedBackend> backends(

@@ -36,7 +36,8 @@ public record CorsPolicy(
     GATEWAY_API,
     /**
      * A wildcard host covers one label, and {@code *} is sent as it is, so browsers send no
-     * credentials. Every OPTIONS request from an allowed origin counts as a preflight request.
+     * credentials. Every OPTIONS request from an allowed origin is a preflight request, and no
+     * other is.
      */
     NGINX
   }
@@ -54,9 +55,10 @@ public record CorsPolicy(
 
   boolean isPreflight(RoutingRequestAttributes request) {
     return request.method().equals("OPTIONS")
-        && ((request.headers().apply(ORIGIN).isPresent()
-                && request.headers().apply(REQUEST_METHOD).isPresent())
-            || (dialect == Dialect.NGINX && allowedOrigin(request).isPresent()));
+        && (dialect == Dialect.NGINX
+            ? allowedOrigin(request).isPresent()
+            : request.headers().apply(ORIGIN).isPresent()
+                && request.headers().apply(REQUEST_METHOD).isPresent());
   }
 
   /** Returns the header changes for the response to a request. */

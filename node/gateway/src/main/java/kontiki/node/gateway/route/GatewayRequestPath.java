@@ -16,6 +16,7 @@ public record GatewayRequestPath(String raw, String text, String normalized) {
   private static final Pattern SLASHES = Pattern.compile("//+");
   private static final Pattern PARAMETERS = Pattern.compile(";[^/]*");
   private static final Pattern END = Pattern.compile("(?s)[#\\x00].*");
+  private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?:00|(?!\\p{XDigit}{2}))");
 
   static GatewayRequestPath of(String raw) {
     return new GatewayRequestPath(
@@ -51,6 +52,11 @@ public record GatewayRequestPath(String raw, String text, String normalized) {
 
   private static String withoutParameters(String path) {
     return PARAMETERS.matcher(path).replaceAll("");
+  }
+
+  /** Returns whether a percent sign lacks its two hex digits, or encodes a NUL. */
+  boolean hasInvalidEscape() {
+    return raw.indexOf('%') >= 0 && INVALID_ESCAPE.matcher(raw).find();
   }
 
   /** Returns whether any variant has the segment {@code .} or {@code ..}. */

@@ -7,10 +7,12 @@ import java.util.Optional;
 /**
  * Matches the paths of a route.
  *
- * @param text begins with a slash; a prefix has no trailing slash
+ * @param text begins with a slash; a prefix with a trailing slash matches only below it
  * @param expression the compiled {@code text}, if it is a pattern
+ * @param normalizes whether an exact path or a prefix is compared with the normalized path
  */
-public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expression) {
+public record PathMatcher(
+    Kind kind, String text, Optional<RouteRegex> expression, boolean normalizes) {
 
   /** How a path is compared. */
   public enum Kind {
@@ -43,6 +45,10 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
 
   public static final PathMatcher ALL = new PathMatcher(Kind.ALL, "");
   public static final PathMatcher REST = new PathMatcher(Kind.REST, "");
+
+  public PathMatcher(Kind kind, String text, Optional<RouteRegex> expression) {
+    this(kind, text, expression, false);
+  }
 
   private PathMatcher(Kind kind, String text) {
     this(kind, text, Optional.empty());
@@ -78,6 +84,11 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
     return new PathMatcher(Kind.START, text, Optional.of(compiled));
   }
 
+  /** Returns a copy that, like nginx, merges the slashes of a path and decodes {@code %2F}. */
+  public PathMatcher normalizing() {
+    return new PathMatcher(kind, text, expression, true);
+  }
+
   boolean isStartPattern() {
     return kind == Kind.START && expression.isPresent();
   }
@@ -103,10 +114,11 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
   }
 
   boolean matches(GatewayRequestPath path) {
+    String sent = normalizes ? PercentEncoding.toText(path.normalized()) : path.text();
     return switch (kind) {
-      case EXACT -> path.text().equals(text);
-      case PATTERN -> expression.orElseThrow().matches(path.text());
-      case PREFIX -> path.text().startsWith(text) && endsSegment(path.text());
+      case EXACT -> sent.equals(text);
+      case PATTERN -> expression.orElseThrow().matches(sent);
+      case PREFIX -> sent.startsWith(text) && endsSegment(sent);
       case START ->
           expression.isPresent()
               ? expression.get().matchesStart(path.normalized())
@@ -133,7 +145,9 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
   }
 
   private boolean endsSegment(String path) {
-    return path.length() == text.length() || path.charAt(text.length()) == '/';
+    return text.endsWith("/")
+        || path.length() == text.length()
+        || path.charAt(text.length()) == '/';
   }
 
   /** Returns the captured groups, as decoded byte strings. */

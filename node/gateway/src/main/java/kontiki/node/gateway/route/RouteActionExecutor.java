@@ -13,16 +13,24 @@ final class RouteActionExecutor {
 
   private RouteActionExecutor() {}
 
+  /**
+   * @param overridden routes that rank higher; their access restrictions and body limits apply too
+   */
   static RoutingDecision evaluate(
-      RouteEntry route, RoutingRequestAttributes request, String target, int random) {
+      RouteEntry route,
+      List<RouteEntry> overridden,
+      RoutingRequestAttributes request,
+      String target,
+      int random) {
     RoutePolicy policy = route.policy();
+    List<RouteEntry> all = Stream.concat(Stream.of(route), overridden.stream()).toList();
     List<HeaderChange> headers = responseHeaders(policy, request);
     if (policy.redirectsToHttps()
         && !request.peer().https()
         && !ACME_CHALLENGE.matches(request.requestPath())) {
       return new RoutingDecision.Redirect(308, "https://" + request.host() + target, headers);
     }
-    if (!policy.access().allows(request.peer().address())) {
+    if (!all.stream().allMatch(one -> one.policy().access().allows(request.peer().address()))) {
       return new RoutingDecision.Reject(403, "access from this address is not allowed", headers);
     }
     if (policy.cors().isPresent() && policy.cors().get().isPreflight(request)) {
@@ -40,11 +48,14 @@ final class RouteActionExecutor {
           case RouteAction.TemplateRedirect redirect ->
               new RoutingDecision.Redirect(
                   redirect.status(), redirect.location(request, path), headers);
-          case RouteAction.Forward forward -> forward(route, forward, request, random, headers);
+          case RouteAction.Forward forward -> forward(all, forward, request, random, headers);
         };
-    if (policy.access().needsAuthentication()) {
-      decision =
-          new RoutingDecision.Authenticate(route.namespace(), policy.access(), headers, decision);
+    for (RouteEntry one : all) {
+      if (one.policy().access().needsAuthentication()) {
+        decision =
+            new RoutingDecision.Authenticate(
+                one.namespace(), one.policy().access(), headers, decision);
+      }
     }
     return policy.rateLimit().isEmpty()
             || CidrLists.anyContains(policy.rateLimit().get().exempt(), request.peer().address())
@@ -64,7 +75,7 @@ final class RouteActionExecutor {
   }
 
   private static RoutingDecision forward(
-      RouteEntry route,
+      List<RouteEntry> routes,
       RouteAction.Forward forward,
       RoutingRequestAttributes request,
       int random,
@@ -83,7 +94,7 @@ final class RouteActionExecutor {
         forward
             .changes()
             .then(share.get().changes())
-            .then(forward.rewrite().changes(request, route.condition().path()))
+            .then(forward.rewrite().changes(request, routes.getFirst().condition().path()))
             .then(HttpModifiers.ofResponse(headers));
     // A rewrite can make a dot segment out of a harmless path: /static.. may become /files/..
     String sent = request.requestPath().raw();
@@ -93,7 +104,13 @@ final class RouteActionExecutor {
         .isPresent()) {
       return new RoutingDecision.Reject(400, "the rewritten path has the segment . or ..", headers);
     }
+    long maxBodyBytes = 0;
+    for (RouteEntry route : routes) {
+      long limit = route.policy().maxBodyBytes();
+      maxBodyBytes =
+          limit > 0 && (maxBodyBytes == 0 || limit < maxBodyBytes) ? limit : maxBodyBytes;
+    }
     return new RoutingDecision.Forward(
-        backend, changes, forward.timeouts(), forward.affinity(), route.policy().maxBodyBytes());
+        backend, changes, forward.timeouts(), forward.affinity(), maxBodyBytes);
   }
 }

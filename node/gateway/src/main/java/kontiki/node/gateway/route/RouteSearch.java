@@ -28,6 +28,9 @@ final class RouteSearch {
   /** Restricted routes that match only a lenient variant of the path. */
   private final List<RouteEntry> nearMatches = new ArrayList<>();
 
+  /** Patterns that match, but gave way to a narrower restricted route. */
+  private final List<RouteEntry> overridden = new ArrayList<>();
+
   private List<GatewayRequestPath> lenientVariants = List.of();
   private long cost;
 
@@ -53,6 +56,9 @@ final class RouteSearch {
       }
       if (condition.path().matches(request.requestPath())) {
         if (condition.matchesExceptPath(request)) {
+          if (found != null) {
+            overridden.add(found);
+          }
           found = route;
           if (!condition.path().isStartPattern()) {
             break;
@@ -66,8 +72,12 @@ final class RouteSearch {
     return found == null ? Optional.empty() : checked(found);
   }
 
+  List<RouteEntry> overridden() {
+    return overridden;
+  }
+
   /** A pattern is ranked by its length, but must not outrank a narrower restricted route. */
-  private static boolean overrides(RouteEntry later, RouteEntry pattern) {
+  static boolean overrides(RouteEntry later, RouteEntry pattern) {
     return later.isRestricted()
         && later.condition().path().literalLength() > pattern.condition().path().literalLength()
         && !hasSameRestriction(later, pattern);

@@ -24,6 +24,7 @@ public final class RouteTable implements IngressRequestRouter {
   private static final Comparator<RouteEntry> ORDER =
       Comparator.comparing((RouteEntry route) -> route.condition().path().kind().rank)
           .thenComparing(route -> -route.condition().path().text().length())
+          .thenComparing(route -> patternText(route.condition().path()), Comparator.reverseOrder())
           .thenComparing(route -> route.condition().method().isEmpty())
           .thenComparing(route -> -route.condition().headers().size())
           .thenComparing(route -> -route.condition().parameters().size());
@@ -50,6 +51,11 @@ public final class RouteTable implements IngressRequestRouter {
     catchAll.sort(ORDER);
   }
 
+  /** ingress-nginx tries patterns of the same length in reverse alphabetical order. */
+  private static String patternText(PathMatcher path) {
+    return path.isStartPattern() ? path.text() : "";
+  }
+
   /** Builds a table from routes in tie-breaking order. */
   public static RouteTable of(Collection<RouteEntry> routes) {
     return of(routes, HostnameNamespaceOwners.NONE);
@@ -74,7 +80,16 @@ public final class RouteTable implements IngressRequestRouter {
     if (request.hasDotSegment()) {
       return new RoutingDecision.Reject(400, "the path has the segment . or ..");
     }
-    Optional<RouteEntry> found = find(request, eligible);
+    if (request.requestPath().hasInvalidEscape()) {
+      return new RoutingDecision.Reject(400, "the path has an invalid percent-encoding or a NUL");
+    }
+    RouteSearch search = search(request, eligible);
+    Optional<RouteEntry> found = find(request, search);
+    // A backend's response to TRACE would show the headers that the gateway has added.
+    if (request.method().equals("TRACE")
+        && found.flatMap(route -> route.condition().method()).isEmpty()) {
+      return new RoutingDecision.Reject(405, "only a route that names the method TRACE serves it");
+    }
     if (found.isEmpty()) {
       return new RoutingDecision.Reject(
           404,
@@ -82,7 +97,7 @@ public final class RouteTable implements IngressRequestRouter {
               ? "no route for this path on host '" + request.host() + "'"
               : "no route for host '" + request.host() + "'");
     }
-    return RouteActionExecutor.evaluate(found.get(), request, target, random);
+    return RouteActionExecutor.evaluate(found.get(), search.overridden(), request, target, random);
   }
 
   /** Returns the route for a request. */
@@ -93,10 +108,16 @@ public final class RouteTable implements IngressRequestRouter {
   /** Returns the route for a request, among the eligible ones. */
   public Optional<RouteEntry> find(
       RoutingRequestAttributes request, Predicate<RouteEntry> eligible) {
+    return find(request, search(request, eligible));
+  }
+
+  private RouteSearch search(RoutingRequestAttributes request, Predicate<RouteEntry> eligible) {
     Predicate<String> namespaces = owners.allowed(request.host());
-    Predicate<RouteEntry> allowed =
-        route -> namespaces.test(route.namespace()) && eligible.test(route);
-    RouteSearch search = new RouteSearch(request, allowed);
+    return new RouteSearch(
+        request, route -> namespaces.test(route.namespace()) && eligible.test(route));
+  }
+
+  private Optional<RouteEntry> find(RoutingRequestAttributes request, RouteSearch search) {
     Optional<RouteEntry> found = search.first(byExactHost.getOrDefault(request.host(), List.of()));
     String rest = request.host();
     for (int dot = rest.indexOf('.'); found.isEmpty() && dot >= 0; dot = rest.indexOf('.')) {
@@ -104,6 +125,20 @@ public final class RouteTable implements IngressRequestRouter {
       found = search.first(byWildcardSuffix.getOrDefault(rest, List.of()));
     }
     return found.isPresent() ? found : search.first(catchAll);
+  }
+
+  /** Returns whether a route of this table can take requests from a pattern that ranks higher. */
+  public boolean overridesPattern(RouteEntry route) {
+    List<RouteEntry> routes =
+        switch (route.host().kind()) {
+          case EXACT -> byExactHost.getOrDefault(route.host().name(), List.of());
+          case ONE_LABEL, LABELS -> byWildcardSuffix.getOrDefault(route.host().name(), List.of());
+          case EVERY -> catchAll;
+        };
+    return routes.stream()
+        .takeWhile(earlier -> !earlier.equals(route))
+        .anyMatch(earlier ->
+            earlier.condition().path().isStartPattern() && RouteSearch.overrides(route, earlier));
   }
 
   private boolean hasRoutesFor(String host) {

@@ -123,7 +123,7 @@ class IngressAnnotationsTest {
     assertThat(cluster.events("a/web")).contains("kontiki.io/serve=true");
     assertThat(cluster.get("http://h/app")).isEqualTo("404");
     old.getMetadata().getAnnotations().put("kontiki.io/serve", "true");
-    assertThat(cluster.get("http://h/apple")).isEqualTo("a/web /apple");
+    assertThat(cluster.get("http://h/app/x")).isEqualTo("a/web /app/x");
     assertThat(cluster.get("http://h/app", "10.0.0.1")).isEqualTo("403");
     assertThat(cluster.events("a/web")).isEmpty();
   }

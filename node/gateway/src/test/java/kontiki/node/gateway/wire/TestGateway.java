@@ -104,7 +104,9 @@ final class TestGateway implements AutoCloseable {
         RouteTable.of(
             cluster.plan().routes().stream()
                 .map(route -> {
-                  RouteAction.Forward to = (RouteAction.Forward) route.action();
+                  if (!(route.action() instanceof RouteAction.Forward to)) {
+                    return route;
+                  }
                   RouteAction local =
                       new RouteAction.Forward(
                           List.of(

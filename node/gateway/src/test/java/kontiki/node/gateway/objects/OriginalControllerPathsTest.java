@@ -1,0 +1,88 @@
+package kontiki.node.gateway.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Cases in which GatewayComparisonTest found that the gateway served what ingress-nginx or Traefik
+ * refuses. Its short run need not generate them.
+ */
+class OriginalControllerPathsTest {
+  private static final String OFFICE = "allowlist-source-range=10.0.0.0/8";
+  private static final String MIDDLEWARE = "traefik.ingress.kubernetes.io/router.middlewares=a";
+
+  private final IngressFixture cluster = new IngressFixture();
+  private String className = "kontiki";
+
+  private void useClass(String name) {
+    className = name;
+    cluster.add(
+        IngressClass.class,
+        "/" + name,
+        "'spec': {'controller': 'kontiki.io/gateway'}",
+        "kontiki.io/ignore-restrictions=separate-address");
+  }
+
+  private Ingress ingress(String key, String rule, String... annotations) {
+    Ingress ingress = cluster.ingress(key, rule, annotations);
+    ingress.getSpec().setIngressClassName(className);
+    return ingress;
+  }
+
+  private void exact(String key, String rule, String... annotations) {
+    Ingress ingress = ingress(key, rule, annotations);
+    ingress.getSpec().getRules().getFirst().getHttp().getPaths().getFirst().setPathType("Exact");
+  }
+
+  @Test
+  void nginxHostDoesNotFallBackToAWildcard() {
+    useClass("nginx");
+    ingress("a/wide", "*.h/*");
+    ingress("a/web", "www.h/app");
+    assertThat(cluster.get("http://www.h/apple")).isEqualTo("404");
+    assertThat(cluster.get("http://api.h/apple")).isEqualTo("a/wide /apple");
+  }
+
+  @Test
+  void nginxRegularExpressionsWidenAnExactPathOfAnotherIngress() {
+    useClass("nginx");
+    ingress("a/web", "h/*", "use-regex=true");
+    exact("a/admin", "h/admin", OFFICE);
+    assertThat(cluster.get("http://h/admin/users")).isEqualTo("403");
+  }
+
+  @Test
+  void restrictedPathKeepsTheRestrictionOfALongerPattern() {
+    ingress("a/web", "h/(.*)(/|$)", "use-regex=true", OFFICE);
+    ingress("a/admin", "h/admin*", "denylist-source-range=10.0.0.2");
+    assertThat(cluster.get("http://h/admin", "10.0.0.1")).isEqualTo("a/admin /admin");
+    assertThat(cluster.get("http://h/admin", "10.0.0.2")).isEqualTo("403");
+    assertThat(cluster.get("http://h/admin", "192.0.2.1")).isEqualTo("403");
+  }
+
+  @Test
+  void blockedTraefikPrefixCoversPartOfASegment() {
+    useClass("traefik");
+    ingress("a/web", "h/*");
+    ingress("a/admin", "h/admin*", MIDDLEWARE);
+    assertThat(cluster.get("http://h/admin.php")).isEqualTo("503");
+    assertThat(cluster.get("http://h/other")).isEqualTo("a/web /other");
+  }
+
+  @Test
+  void blockedTraefikRuleBlocksShorterRulesThatAreMoreSpecific() {
+    useClass("traefik");
+    ingress("a/admin", "h/admin*", MIDDLEWARE);
+    exact("a/short", "h/admin/x");
+    exact("a/long", "h/admin/health");
+    ingress("a/wide", "*.h/*", MIDDLEWARE);
+    ingress("a/www", "www.h/*");
+    assertThat(cluster.get("http://h/admin/x")).isEqualTo("503");
+    assertThat(cluster.get("http://h/admin/health")).isEqualTo("a/long /admin/health");
+    assertThat(cluster.get("http://www.h/")).isEqualTo("503");
+    assertThat(cluster.events("a/www")).contains("Traefik would give", "a/wide");
+  }
+}
