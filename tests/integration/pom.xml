@@ -38,6 +38,10 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-setup-maintenance</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-embedded</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
