@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
+import kontiki.pki.transport.Http2StreamIdCheck;
 import kontiki.pki.transport.LingeringClose;
 import kontiki.pki.transport.PlainProtocol;
 import org.slf4j.Logger;
@@ -114,6 +115,7 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
                           .maxHeaderListSize(gateway.limits().maxHeaderBytes())
                           .initialWindowSize(STREAM_WINDOW_BYTES))
                   .validateRequiredPseudoHeaders(true)
+                  .frameLogger(Http2StreamIdCheck.INSTANCE)
                   .gracefulShutdownTimeoutMillis(gateway.limits().drainTimeout().toMillis())
                   .build(),
               new Http2MultiplexHandler(new StreamInitializer(client, routers)),

@@ -81,6 +81,14 @@ class Http2FramesTest {
     assertReset(Http2Error.PROTOCOL_ERROR);
   }
 
+  @Test
+  void closesTheConnectionOfARequestWithALowerStreamId() throws IOException {
+    write(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 5, POST);
+    write(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 3, POST);
+    String goAway = payloadOfNext(Http2FrameTypes.GO_AWAY);
+    assertThat(Http2Error.valueOf(goAway.charAt(7))).isEqualTo(Http2Error.PROTOCOL_ERROR);
+  }
+
   /** Starts a request, and opens the window only after the response's headers. */
   private String responseBody(int stream, String headers) throws IOException {
     write(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, headers);
@@ -100,11 +108,16 @@ class Http2FramesTest {
   }
 
   private void assertReset(Http2Error error) throws IOException {
+    String reset = payloadOfNext(Http2FrameTypes.RST_STREAM);
+    assertThat(Http2Error.valueOf(reset.charAt(3))).isEqualTo(error);
+  }
+
+  private String payloadOfNext(byte type) throws IOException {
     Frame frame = read();
-    while (frame.type != Http2FrameTypes.RST_STREAM) {
+    while (frame.type != type) {
       frame = read();
     }
-    assertThat(Http2Error.valueOf(frame.payload.charAt(3))).isEqualTo(error);
+    return frame.payload;
   }
 
   private void write(byte type, int flags, int stream, String hex) throws IOException {

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import kontiki.pki.transport.Http2StreamIdCheck;
 import kontiki.pki.transport.TransportLimits;
 import kontiki.pki.transport.internal.netty.ConnectionWriteQueue;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
       frameListener(listener);
       autoAckPingFrame(false);
       validateRequiredPseudoHeaders(true);
+      frameLogger(Http2StreamIdCheck.INSTANCE);
       initialSettings(
           new Http2Settings()
               .maxConcurrentStreams(limits.streamsPerConnection())
