@@ -1,10 +1,13 @@
 package kontiki.integration.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -47,6 +50,7 @@ class GatewayComparisonTest {
 
   @Test
   void respondsLikeIngressNginx() throws IOException {
+    assumeInstalled("nginx");
     List<IngressScenario> scenarios = generate("nginx", NginxConfiguration::isValid);
     try (OriginalProxy nginx = OriginalProxy.nginx(scenarios, pods, directory)) {
       compare("nginx", scenarios, nginx);
@@ -55,10 +59,18 @@ class GatewayComparisonTest {
 
   @Test
   void respondsLikeTraefik() throws IOException, InterruptedException {
+    assumeInstalled("traefik");
     List<IngressScenario> scenarios = generate("traefik", _ -> true);
     try (OriginalProxy traefik = OriginalProxy.traefik(scenarios, pods, directory)) {
       compare("traefik", scenarios, traefik);
     }
+  }
+
+  private static void assumeInstalled(String program) {
+    assumeTrue(
+        Arrays.stream((System.getenv("PATH") + ":/usr/sbin").split(":", -1))
+            .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
+        "skipped: " + program + " is not on the PATH");
   }
 
   private static List<IngressScenario> generate(
