@@ -17,6 +17,7 @@ enum KnownDifference {
   ORDER_OF_OWN_RESPONSES,
   TRAILING_SLASH,
   ENCODING_AFTER_REWRITE,
+  LINE_FEED,
   MALFORMED_PATH,
   TRACE,
   PROXY_HEADER,
@@ -55,6 +56,7 @@ enum KnownDifference {
                       && location(original).matches("[^?]*\\.test/.*/(\\?.*)?"))
                   || location(ours).equals(location(original) + "/"));
       case ENCODING_AFTER_REWRITE -> isNginx && decoded(original).equals(decoded(ours));
+      case LINE_FEED -> isNginx && ours.status() == 400 && path.contains("%0A");
       case MALFORMED_PATH ->
           ours.status() == 400 && (original.status() == 0 || (!isNginx && path.contains("%00")));
       case TRACE -> ours.status() == 405 && pair.request.method().equals("TRACE") && !isNginx;
@@ -84,14 +86,14 @@ enum KnownDifference {
     return path.replace("%61", "a").replaceAll("%..|;x|\\W", "").toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Decodes the characters that mean the same in a rewritten URL whether they are encoded or not.
-   */
+  /** Decodes the characters that nginx leaves unencoded in a rewritten URL. */
   private static String decoded(Response response) {
     return response
         .toString()
         .replaceAll("(?<=\\?q=[^&]{0,99})%2F", "/")
         .replaceAll("(?<=\\?q=[^&]{0,99})%3B", ";")
+        .replaceAll("(?<=new\\.example/[^?]{0,99})%3F", "?")
+        .replaceAll("(?<=new\\.example/[^?]{0,99})%23", "#")
         .replace("%5B", "[")
         .replace("%5C", "\\")
         .replace("%5D", "]");

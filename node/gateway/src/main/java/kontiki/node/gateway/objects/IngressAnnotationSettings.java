@@ -48,6 +48,7 @@ final class IngressAnnotationSettings {
   private record Cookie(String name, Optional<String> path, String attributes, boolean isSecure) {}
 
   private final RouteAccessRestrictions access;
+  private final boolean isNginx;
   private final boolean usesRegex;
   private final boolean redirectsWithTls;
   private final boolean alwaysRedirects;
@@ -80,6 +81,7 @@ final class IngressAnnotationSettings {
       RouteAccessRestrictions access,
       IngressProblemCollector problems) {
     this.access = access;
+    this.isNginx = isNginx;
     // If the value is invalid, the paths are blocked as regular expressions, which they probably
     // are.
     usesRegex =
@@ -107,10 +109,7 @@ final class IngressAnnotationSettings {
         annotations
             .strict("upstream-vhost", UrlTemplate::new)
             .filter(host -> !host.text().isEmpty());
-    forwardedPrefix =
-        annotations
-            .lenient("x-forwarded-prefix", UrlTemplate::new)
-            .filter(_ -> !isNginx || rewriteTarget.isPresent());
+    forwardedPrefix = annotations.lenient("x-forwarded-prefix", UrlTemplate::new);
     appRoot = annotations.lenient("app-root", IngressAnnotationSettings::appRoot);
     Optional<RouteAction> permanent = redirect(annotations, "permanent-redirect", 301);
     redirect = redirect(annotations, "temporal-redirect", 302).or(() -> permanent);
@@ -339,7 +338,11 @@ final class IngressAnnotationSettings {
         backends,
         HttpModifiers.NONE,
         timeouts,
-        new RequestRewrite(rewriteOf(path), upstreamHost, forwardedPrefix, requestHeaders),
+        new RequestRewrite(
+            rewriteOf(path),
+            upstreamHost,
+            forwardedPrefix.filter(_ -> !isNginx || rewriteOf(path).isPresent()),
+            requestHeaders),
         cookie.map(one ->
             new CookieAffinity(
                 one.name, "; Path=" + one.path.orElse(cookiePath) + one.attributes, one.isSecure)));

@@ -18,6 +18,9 @@ final class RouteSearch {
 
   private static final RouteAction AMBIGUOUS =
       new RouteAction.Reject(400, "the path is another spelling of a restricted path");
+  private static final RouteAction LINE_FEED =
+      new RouteAction.Reject(
+          400, "the path has a line feed, and this host has regular expressions");
   private static final RouteAction TOO_EXPENSIVE =
       new RouteAction.Reject(
           414, "the request is too long for the regular expressions of this host");
@@ -49,6 +52,10 @@ final class RouteSearch {
         continue;
       }
       RouteMatch condition = route.condition();
+      // In nginx's expressions, a dot stops at a line feed and $ matches before one.
+      if (condition.path().isStartPattern() && request.requestPath().normalized().contains("\n")) {
+        return rejection(route, LINE_FEED);
+      }
       List<GatewayRequestPath> variants = otherVariants(route);
       cost += condition.cost(request) * (1 + variants.size());
       if (cost > MAX_COST) {

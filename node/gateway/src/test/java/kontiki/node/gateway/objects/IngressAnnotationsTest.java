@@ -29,7 +29,7 @@ class IngressAnnotationsTest {
       value = {
         "/app(/|$)(.*) /$2 /app/page?q=1 /page?q=1",
         "/app(/|$)(.*) /$2 /APP /",
-        "/app(/|$)(.*) /$2 //app//a%20b%3F%0d%0a%25%E9 /a%20b%3F%0D%0A%25%E9",
+        "/app(/|$)(.*) /$2 //app//a%20b%3F%0d%25%E9 /a%20b%3F%0D%25%E9",
         "/app* / /app/page /",
         "/* / /page /page",
         "/u/(.+) /user?id=$1 /u/a&b?c=d /user?id=a%26b&c=d",

@@ -55,6 +55,13 @@ class OriginalControllerPathsTest {
   }
 
   @Test
+  void lineFeedDoesNotBypassARestrictedPattern() {
+    ingress("a/web", "h/*");
+    ingress("a/admin", "h/admin$", "use-regex=true", OFFICE);
+    assertThat(cluster.get("http://h/admin%0A")).isEqualTo("400");
+  }
+
+  @Test
   void restrictedPathKeepsTheRestrictionOfALongerPattern() {
     ingress("a/web", "h/(.*)(/|$)", "use-regex=true", OFFICE);
     ingress("a/admin", "h/admin*", "denylist-source-range=10.0.0.2");
