@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A short chaos run in which the cluster must recover by itself after a resource was used up. */
+/** Short chaos runs in which the cluster must recover by itself after a resource was used up. */
 @Tag("cluster")
 class ResourceExhaustionTest {
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
@@ -34,5 +34,17 @@ class ResourceExhaustionTest {
         .contains("exhaust-disk store-m1")
         .containsPattern("(?m)^valid +recovery")
         .doesNotContain("INVALID");
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void threeHostsRecoverFromFullDisksAndHeaps() {
+    Host host = testbed.addHost("alpha");
+    String chaos =
+        "chaos run --target cluster --hosts 3 --faults exhaust-disk,exhaust-heap --time 300"
+            + " --calm 3 --seed 1 --clients 2 --dir /var/lib/chaos";
+    host.run(Duration.ofMinutes(25), "", LocalCommands.words(host.launcher() + " " + chaos))
+        .succeeds("exhaust-disk h\\d/", "exhaust-heap h\\d/", "^valid +recovery");
   }
 }

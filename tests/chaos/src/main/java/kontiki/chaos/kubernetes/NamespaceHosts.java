@@ -100,11 +100,11 @@ final class NamespaceHosts {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     holders.add(holder);
     Path pidFile = pidFile(name);
-    var _ =
+    boolean isOver =
         Poller.until(
             BOOT_TIMEOUT,
             () -> !holder.isAlive() || ChaosKubernetesCluster.read(pidFile).endsWith("\n"));
-    if (!holder.isAlive() || Files.notExists(pidFile)) {
+    if (!isOver || !holder.isAlive()) {
       throw new IOException("cannot start " + name + ": " + Files.readString(log).strip());
     }
     String pid = Files.readString(pidFile).strip();
