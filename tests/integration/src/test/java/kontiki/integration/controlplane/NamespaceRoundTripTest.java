@@ -41,7 +41,8 @@ class NamespaceRoundTripTest extends NamespaceRestoreFixture {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   static LongStream seeds() {
-    long first = Long.getLong("seed", 1);
+    // The default seed generates a pod in the host's network, among others.
+    long first = Long.getLong("seed", 20_270_110);
     return LongStream.range(first, first + Integer.getInteger("namespaces", 1));
   }
 

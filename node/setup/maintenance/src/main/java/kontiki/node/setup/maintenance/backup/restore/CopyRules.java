@@ -101,9 +101,12 @@ final class CopyRules {
       object.remove("spec");
     } else if (RestoreOrder.isBuiltIn(object)) {
       JsonObject pod = podOf(resource, object).objectOrEmpty("spec");
-      containers(pod)
-          .flatMap(container -> container.objects("ports").stream())
-          .forEach(port -> List.of("hostPort", "hostIP").forEach(port::remove));
+      // In the host's network, every port is a host port, and the API server would add it again.
+      if (!pod.bool("hostNetwork")) {
+        containers(pod)
+            .flatMap(container -> container.objects("ports").stream())
+            .forEach(port -> List.of("hostPort", "hostIP").forEach(port::remove));
+      }
       // The copy's pods must not preempt those of the original.
       List.of("priorityClassName", "priority", "preemptionPolicy").forEach(pod::remove);
     }
