@@ -209,7 +209,7 @@ public final class IngressMigrationCheck {
     return findings;
   }
 
-  /** Without its IngressClass, only names tell which controller an Ingress is written for. */
+  /** Without its IngressClass, only names show which controller an Ingress is written for. */
   private boolean isForNginxOrGateway(Ingress ingress, String className) {
     if (OTHER_CONTROLLER.matcher(className).find()) {
       return knownClasses.contains(className) && classes.isNginx(ingress);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import kontiki.base.process.CommandRunner;
 
 /**
- * Tells the neighbors that an address has moved to this host. Without that, they keep sending to
+ * Notifies the neighbors that an address has moved to this host. Without that, they keep sending to
  * the previous host until their cache expires. Linux only; needs CAP_NET_RAW. Thread-safe.
  *
  * @param commandPrefix enters the network namespace of the address. An IPv6 address can be

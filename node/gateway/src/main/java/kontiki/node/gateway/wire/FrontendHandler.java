@@ -361,9 +361,9 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Tells an HTTP/2 client that the rest of its request is not needed (RFC 9113, 8.1). A small body
-   * is discarded instead: data that arrives after a reset is a stream error, and Netty closes a
-   * connection that has many of those.
+   * Notifies an HTTP/2 client that the rest of its request is not needed (RFC 9113, 8.1). A small
+   * body is discarded instead: data that arrives after a reset is a stream error, and Netty closes
+   * a connection that has many of those.
    */
   private void stopRequestBody() {
     if (requestEnded) {
