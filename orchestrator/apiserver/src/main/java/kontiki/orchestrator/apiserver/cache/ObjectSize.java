@@ -40,7 +40,7 @@ public record ObjectSize(long memoryBytes, long storedBytes, long heapBytes) {
     Scan scan = new Scan(json);
     // The garbage collector caches the metadata of custom resources, and no informer has Events.
     long decodedBytes =
-        key.startsWith(WatchCacheUpdater.ROOT + "core/events/")
+        key.startsWith(WatchCacheUpdater.EVENTS)
             ? 0
             : (isBuiltIn(key) ? scan.total : scan.untilEndOfMetadata) - scan.managedFields;
     // Java stores a string with two bytes for each character, if one character needs that.

@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WatchCacheUpdater implements AutoCloseable {
   public static final String ROOT = "/registry/";
+  public static final String EVENTS = ROOT + "core/events/";
 
   private static final String NAMESPACES = ROOT + "core/namespaces/";
 
@@ -152,13 +153,27 @@ public final class WatchCacheUpdater implements AutoCloseable {
         .sum();
   }
 
-  /** Returns the size of a namespace's objects, of all kinds. Takes no lock. */
+  /** Returns the size of a namespace's objects, of all kinds except Events. Takes no lock. */
   public ObjectSize usage(String namespace) {
     ObjectSize total = ObjectSize.NONE;
-    for (List<WatchCache> caches : cachesByPrefix.values()) {
-      total = total.plus(caches.getFirst().usage().of(namespace));
+    for (var caches : cachesByPrefix.entrySet()) {
+      if (!caches.getKey().equals(EVENTS)) {
+        total = total.plus(caches.getValue().getFirst().usage().of(namespace));
+      }
     }
     return total;
+  }
+
+  /** Returns the size of a namespace's Events. Takes no lock. */
+  public ObjectSize eventUsage(String namespace) {
+    List<WatchCache> caches = cachesByPrefix.get(EVENTS);
+    return caches == null ? ObjectSize.NONE : caches.getFirst().usage().of(namespace);
+  }
+
+  /** Returns the part of {@link #heapBytes} that is for Events. Takes no lock. */
+  public long eventHeapBytes() {
+    List<WatchCache> caches = cachesByPrefix.get(EVENTS);
+    return caches == null ? 0 : caches.getFirst().usage().heapBytes();
   }
 
   /** Returns the {@link ObjectSize#heapBytes} of all objects. Takes no lock. */

@@ -15,6 +15,11 @@ public record MemoryBudget(long heapBytes) {
     return Math.max(heapBytes / 4, heapBytes / 8 * 5 - BASE_BYTES);
   }
 
+  /** Returns the part of {@link #objectBytes} that Events can use. */
+  long eventBytes() {
+    return objectBytes() / 4;
+  }
+
   /** Returns by how much the writes that keep workloads running may exceed {@link #objectBytes}. */
   long objectReserveBytes() {
     return heapBytes / 32;

@@ -40,7 +40,8 @@ final class NamespaceAccount {
   /**
    * Checks a write. If it is allowed, the caller must later call {@link #finish}.
    *
-   * @param cached the usage at {@code cachedRevision} or later; only needed if the write grows
+   * @param cached the usage at {@code cachedRevision} or later, of Events if the write is to one,
+   *     and otherwise of all other objects; only needed if the write grows
    */
   Decision admit(
       NamespaceWrite write,
@@ -85,7 +86,12 @@ final class NamespaceAccount {
     Limit memory = limits.memory();
     boolean byQuota = !memory.isDefault() && write.growthRule() == GrowthRule.UP_TO_LIMIT;
     String message = "";
-    if (exceeds(write, growth.memoryBytes(), used.memoryBytes(), memory)) {
+    if (write.isEvent()) {
+      long limitBytes = Math.min(memory.bytes(), limits.stored().bytes()) / 2;
+      if (growth.memoryBytes() > 0 && used.memoryBytes() + growth.memoryBytes() > limitBytes) {
+        message = tooManyEvents(write, limitBytes);
+      }
+    } else if (exceeds(write, growth.memoryBytes(), used.memoryBytes(), memory)) {
       message =
           memory.isDefault()
               ? overShare(write, "the control plane's memory", used.memoryBytes(), memory, used)
@@ -106,6 +112,14 @@ final class NamespaceAccount {
           case UP_TO_RESERVE -> used + growth > limit.bytes() + limit.reserveBytes();
           case UNLIMITED -> false;
         };
+  }
+
+  private static String tooManyEvents(NamespaceWrite write, long limitBytes) {
+    String namespace = write.call().namespace();
+    return "the events of namespace %s would exceed %dKi, half of its limit for other objects"
+            .formatted(namespace, limitBytes / 1024)
+        + RAISE.formatted(
+            "object-memory", namespace, NamespaceLimits.MEMORY, 4 * limitBytes / 1024);
   }
 
   private static String overQuota(Limit limit, long growth, long used) {

@@ -127,7 +127,7 @@ public final class NamespaceLimiter {
     Decision decision;
     synchronized (state.account) {
       long revision = feed.revision(); // first, so that no write is missed by both
-      ObjectSize usage = grows ? feed.usage(namespace) : ObjectSize.NONE;
+      ObjectSize usage = grows ? usage(namespace, write.isEvent()) : ObjectSize.NONE;
       Instant now = MonotonicClock.of(clock).instant();
       decision = state.account.admit(write, limits, usage, revision, now);
     }
@@ -146,6 +146,11 @@ public final class NamespaceLimiter {
         state.account.finish(write, decision, revision);
       }
     };
+  }
+
+  /** Events have a limit of their own, so that those of an outage cannot block new pods. */
+  private ObjectSize usage(String namespace, boolean ofEvents) {
+    return ofEvents ? feed.eventUsage(namespace) : feed.usage(namespace);
   }
 
   private State stateOf(String namespace) {

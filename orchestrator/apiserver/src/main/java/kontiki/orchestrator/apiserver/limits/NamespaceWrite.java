@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.limits;
 import java.util.Set;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.cache.ObjectSize;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.limits.WriteBudget.Priority;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,10 @@ record NamespaceWrite(
     Priority priority = isFree(call, value) ? null : Priority.CLEANUP;
     return new NamespaceWrite(
         call, value.length, ObjectSize.NONE, GrowthRule.UNLIMITED, GrowthRule.UNLIMITED, priority);
+  }
+
+  boolean isEvent() {
+    return call.key().startsWith(WatchCacheUpdater.EVENTS);
   }
 
   boolean isByController() {

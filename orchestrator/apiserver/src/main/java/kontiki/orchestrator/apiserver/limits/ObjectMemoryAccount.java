@@ -33,6 +33,9 @@ final class ObjectMemoryAccount {
     if (growthBytes <= 0) {
       return;
     }
+    if (write.isEvent() && feed.eventHeapBytes() + growthBytes > budget.eventBytes()) {
+      throw ApiErrors.tooManyEvents(budget.eventBytes());
+    }
     long limitBytes =
         switch (write.heapRule()) {
           case UP_TO_LIMIT -> budget.objectBytes();

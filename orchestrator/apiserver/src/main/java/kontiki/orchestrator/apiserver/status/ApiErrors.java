@@ -276,6 +276,15 @@ public final class ApiErrors {
             .formatted(usedBytes >> 20, limitBytes >> 20, RAISE_HEAP));
   }
 
+  /** A write would add to Events that fill their part of the heap. */
+  public static StatusException tooManyEvents(long limitBytes) {
+    return new StatusException(
+        507,
+        "InsufficientStorage",
+        "the API server has no memory for more events: they use all of their %d MB; wait until they expire, or %s"
+            .formatted(limitBytes >> 20, RAISE_HEAP));
+  }
+
   /** One request would need more than its part of the heap. */
   public static StatusException requestExceedsMemory(long neededBytes, long limitBytes) {
     return tooLarge(

@@ -102,6 +102,14 @@ final class LimitedWritePath implements AutoCloseable {
     return run(call, () -> writer.updateExisting(call, change));
   }
 
+  /** Records an event of about 50 KB. */
+  Result recordEvent(String namespace, String name) {
+    JsonObject subject = JsonObject.of("kind", "Pod", "namespace", namespace, "name", "web");
+    return create(
+        call(CONTROLLER, "events", namespace, name),
+        JsonObject.of("involvedObject", subject, "message", "x".repeat(50_000)));
+  }
+
   /** Creates or replaces an object. */
   Result put(ResourceCall call, JsonObject fields) {
     if (storage.get(call.key()).entry() == null) {

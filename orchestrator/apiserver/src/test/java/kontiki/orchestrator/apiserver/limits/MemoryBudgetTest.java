@@ -76,6 +76,17 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void eventsOfManyNamespacesLeaveMemoryForOtherObjects() {
+    try (LimitedWritePath server = start(SMALL)) {
+      List<Result> results =
+          IntStream.range(0, 200).mapToObj(i -> server.recordEvent("n" + i, "e")).toList();
+
+      assertThat(results.getLast().message()).contains("no memory for more events");
+      assertThat(put(server, "shop", 1_000_000).code()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void aServerThatStartsOverItsBudgetRefusesOnlyGrowth() {
     try (LimitedWritePath server = start(new MemoryBudget(1 << 30))) {
       IntStream.range(0, 60).forEach(i -> put(server, "n" + i, LARGE_BYTES));

@@ -115,6 +115,18 @@ class NamespaceLimiterTest {
   }
 
   @Test
+  void eventsAndOtherObjectsDoNotUseUpEachOthersShare() {
+    assertThat(firstRefusal(25, i -> server.recordEvent("shop", "e" + i)).message())
+        .contains("the events of namespace shop would exceed 1024Ki");
+    assertThat(write(TENANT, "a", 1_000_000, 0).code()).isEqualTo(200);
+    assertThat(write(TENANT, "b", 1_000_000, 0).code()).isEqualTo(200);
+    assertThat(write(TENANT, "c", 100_000, 0).code()).isEqualTo(403);
+
+    server.delete(call(TENANT, "events", "e0"), DeleteOptions.DEFAULT);
+    assertThat(server.recordEvent("shop", "last").code()).isEqualTo(200);
+  }
+
+  @Test
   void statusAndEndpointsGetAReserveOfHalfTheShare() {
     JsonObject spec = JsonObject.of("clusterIP", "None");
     server.create(call(TENANT, "services", "web"), JsonObject.of("spec", spec));

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,37 @@ class PodGcPlanTest {
             .build();
     assertThat(PodGcPlan.decide(List.of(done, done), NODES, 1).finished()).hasSize(1);
     assertThat(PodGcPlan.decide(List.of(done, done), NODES, 0).finished()).isEmpty();
+  }
+
+  private static Pod evicted(String namespace, String ownerKind, int second) {
+    return new PodBuilder(pod("well", null))
+        .editMetadata()
+        .withNamespace(namespace)
+        .withCreationTimestamp(Instant.parse(DELETED).plusSeconds(second).toString())
+        .addNewOwnerReference()
+        .withKind(ownerKind)
+        .withController(true)
+        .endOwnerReference()
+        .endMetadata()
+        .withNewStatus()
+        .withPhase("Failed")
+        .withReason("Evicted")
+        .endStatus()
+        .build();
+  }
+
+  @Test
+  void aNamespaceKeepsOnlyTheNewestPodsThatAReplicaSetHasReplaced() {
+    List<Pod> pods = new ArrayList<>();
+    for (int second = 0; second < PodGcPlan.MAX_REPLACED + 2; second++) {
+      pods.add(evicted("shop", "ReplicaSet", second));
+      pods.add(evicted("shop", "Job", second));
+    }
+    pods.add(evicted("blog", "ReplicaSet", 0));
+
+    assertThat(PodGcPlan.decide(pods, NODES, PodGcController.DEFAULT_THRESHOLD).finished())
+        .containsExactly(evicted("shop", "ReplicaSet", 0), evicted("shop", "ReplicaSet", 1));
+    assertThat(PodGcPlan.decide(pods, NODES, 0).finished()).isEmpty();
   }
 
   @Test
