@@ -250,14 +250,6 @@ class LastReleaseUpgradeTest {
             new RequestLoop("Service", _ -> host.curl(url).succeeds("You've hit"))));
   }
 
-  /** The steps of the manual for a rollback to format 6, which every release since reads. */
-  static void rollBack(Host host, String release) {
-    host.kontiki("down --keep-data").succeeds();
-    host.shell(host.launcher() + " kv revert-format " + Host.DATA_DIR + "/store/*")
-        .succeeds("has format 6");
-    host.run(release, "up").succeeds();
-  }
-
   private String inApp(String script) {
     return cluster.kubectl("exec app -c main -- sh -c", script).output();
   }

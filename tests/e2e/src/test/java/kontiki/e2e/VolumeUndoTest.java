@@ -163,50 +163,11 @@ class VolumeUndoTest {
 
     testbed.step("the last release restores what this version kept");
     delete("data", volumeOf("data"));
-    LastReleaseUpgradeTest.rollBack(host, release);
+    host.run(release, "upgrade", "apply", "--yes").succeeds();
     Poll.within(
         120, () -> host.run(release, "ctl", "claims", "--deleted", EDITOR).succeeds("^data "));
     host.run(release, "ctl", "undo", "pvc/data", EDITOR).succeeds();
     assertThat(inNewPod("data", "cat /data/file")).isEqualTo("invoices");
-    cluster.reset(host);
-  }
-
-  @Test
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void releaseWithoutUndoLeavesNoDataBehind() {
-    String release = Release.launcher(testbed, "0.1.0-3c69692d");
-    host = testbed.addHost("alpha");
-    Host worker = testbed.addHost("beta");
-    cluster = new Cluster(host, worker);
-    host.run(release, "init", "--yes").succeeds();
-    createNamespace("shop");
-    String volume = createVolume("data", "echo invoices >/data/file");
-    worker.shell(release + " join " + cluster.workerJoinCommand().arguments()).succeeds();
-    apply(PVC.formatted("remote", "volume.kubernetes.io/selected-node: beta", ""));
-    inNewPod("remote", "echo remote >/data/file");
-
-    testbed.step("a kubelet of that release deletes the data at once");
-    host.kontiki("upgrade apply --yes").succeeds();
-    String remote = volumeOf("remote");
-    for (String each : List.of(volume, remote)) {
-      Poll.within(120, () -> cluster.kubectl("get pv -o yaml", each).succeeds("namespaceUid"));
-    }
-    delete("remote", remote);
-    assertThat(worker.run("ls", "-A", Host.DATA_DIR + "/nodes/beta/kubelet/disks").output())
-        .isEmpty();
-    ctl("undo pvc/remote").fails("do not keep deleted volumes: beta");
-
-    testbed.step("a volume of that release can be restored");
-    delete("data", volume);
-    ctl("undo pvc/data").succeeds();
-    assertThat(inNewPod("data", "cat /data/file")).isEqualTo("invoices");
-
-    testbed.step("a rollback deletes the data that nothing would expire");
-    delete("data", volumeOf("data"));
-    assertThat(filesOnDisk()).isEqualTo("invoices");
-    LastReleaseUpgradeTest.rollBack(host, release);
-    Poll.within(60, () -> assertThat(filesOnDisk()).isEmpty());
-    cluster.reset(worker);
     cluster.reset(host);
   }
 

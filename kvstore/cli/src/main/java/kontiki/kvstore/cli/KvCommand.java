@@ -28,7 +28,6 @@ import kontiki.kvstore.cli.output.KvOutputWriter;
 import kontiki.kvstore.cli.snapshot.HashKvCommand;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.OfflineStore;
-import kontiki.kvstore.cli.snapshot.RevertFormatCommand;
 import kontiki.kvstore.cli.snapshot.SnapshotCommand;
 import kontiki.kvstore.cli.top.KvTopCommand;
 import kontiki.pki.transport.CommandTls;
@@ -100,10 +99,6 @@ public final class KvCommand implements Runnable {
               "Show the key-value hash of a snapshot or a stopped member.",
               HashKvCommand::new),
           new Subcommand(
-              "revert-format",
-              "Convert a stopped member's data to the format of Kontiki 1.0.",
-              RevertFormatCommand::new),
-          new Subcommand(
               "move-leader", "Transfer leadership to another member.", MoveLeaderCommand::new),
           new Subcommand(
               "downgrade",
@@ -154,11 +149,6 @@ public final class KvCommand implements Runnable {
 
     @Override
     public void defragment(Path dataDirectory) throws IOException {
-      throw new IOException("this program cannot open " + dataDirectory);
-    }
-
-    @Override
-    public void revertFormat(Path dataDirectory) throws IOException {
       throw new IOException("this program cannot open " + dataDirectory);
     }
   }

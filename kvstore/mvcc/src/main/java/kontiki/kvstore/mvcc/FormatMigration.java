@@ -1,17 +1,16 @@
 package kontiki.kvstore.mvcc;
 
 import java.util.Arrays;
-import kontiki.kvstore.api.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts data between format 6, which has each live value in {@link Table#LATEST} too, and format
- * 7. Format 7 reads both kinds of record in any mix, so the migration runs in bounded steps while
- * the store serves, and can stop at any point. {@link Table#META} has the next key to convert under
+ * Converts data from format 6, which has each live value in {@link Table#LATEST} too, to format 7.
+ * Format 7 reads both kinds of record in any mix, so the migration runs in bounded steps while the
+ * store serves, and can stop at any point. {@link Table#META} has the next key to convert under
  * {@code 'V'}. Not thread-safe.
  */
 public final class FormatMigration {
-  private static final byte[] PROGRESS = {'V'};
+  static final byte[] PROGRESS = {'V'};
   private static final int STEP_BYTES = 2 << 20;
 
   /** RocksDB rewrites up to two files that are only partly converted. */
@@ -96,38 +95,5 @@ public final class FormatMigration {
   private static byte[] nextKey(EngineView view) {
     byte @Nullable [] next = view.get(Table.META, PROGRESS);
     return next == null ? new byte[0] : next;
-  }
-
-  /**
-   * Converts the data back to format 6, which needs disk space for the live values. Nothing may
-   * apply entries meanwhile, and the store must be closed afterwards. Until this returns, the data
-   * is valid in format 7 only.
-   */
-  public void revert() {
-    Engine engine = store.engine();
-    begin(engine, store.state());
-    try (EngineView view = engine.view();
-        PendingWrites pending = new PendingWrites(engine, view, STEP_BYTES);
-        IndexIterator keys = new IndexIterator(view, KeyRange.all(), IndexIterator.HEAD)) {
-      ValueLoader values =
-          new ValueLoader(
-              view,
-              (entry, stored) -> {
-                pending.writes().put(Table.LATEST, entry.key().toByteArray(), stored.bytes());
-                pending.spillIfLarge();
-              });
-      for (IndexEntry entry; (entry = keys.next()) != null; ) {
-        values.add(entry);
-      }
-      values.finish();
-      // An earlier release renews a lease without removing its checkpoint.
-      for (long lease : LeaseTable.checkpoints(view).keySet()) {
-        LeaseTable.checkpoint(view, pending.writes(), lease, 0);
-      }
-      pending.writes().put(Table.META, StoreState.KEY, store.state().encodeAsFormat6());
-      pending.writes().delete(Table.META, PROGRESS);
-      engine.write(pending.writes());
-    }
-    engine.flush();
   }
 }

@@ -37,12 +37,6 @@ public record StoreState(
     return bytes != null && bytes[0] == FORMAT_6;
   }
 
-  byte[] encodeAsFormat6() {
-    byte[] bytes = encode();
-    bytes[0] = FORMAT_6;
-    return bytes;
-  }
-
   byte[] encode() {
     return ByteBuffer.allocate(1 + 6 * Long.BYTES)
         .put(FORMAT)

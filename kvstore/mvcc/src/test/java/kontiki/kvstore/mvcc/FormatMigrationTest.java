@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
@@ -122,10 +123,27 @@ class FormatMigrationTest {
     }
   }
 
-  /** Also removes the index entries of superseded versions, which format 6 ignores. */
+  /**
+   * Stores each live value in {@link Table#LATEST} too, and removes the index entries of superseded
+   * versions, as format 6 did.
+   */
   private static void toFormat6(MvccStore store) {
-    new FormatMigration(store).revert();
     WriteSet writes = new WriteSet();
+    byte[] state = store.state().encode();
+    state[0] = 1;
+    writes.put(Table.META, StoreState.KEY, state);
+    writes.delete(Table.META, FormatMigration.PROGRESS);
+    try (EngineView view = store.engine().view();
+        IndexIterator keys = new IndexIterator(view, KeyRange.all(), IndexIterator.HEAD)) {
+      ValueLoader values =
+          new ValueLoader(
+              view,
+              (key, value) -> writes.put(Table.LATEST, key.key().toByteArray(), value.bytes()));
+      for (IndexEntry entry; (entry = keys.next()) != null; ) {
+        values.add(entry);
+      }
+      values.finish();
+    }
     try (EngineView view = store.engine().view();
         Cursor cursor = view.cursor(Table.SUPERSEDED, new byte[0], null)) {
       for (; cursor.valid(); cursor.next()) {
@@ -133,5 +151,6 @@ class FormatMigrationTest {
       }
     }
     store.engine().write(writes);
+    store.engine().flush();
   }
 }

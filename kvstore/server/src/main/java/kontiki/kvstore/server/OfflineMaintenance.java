@@ -6,7 +6,6 @@ import java.util.function.Function;
 import kontiki.kvstore.api.upgrade.MemberRelease;
 import kontiki.kvstore.mvcc.Checksum;
 import kontiki.kvstore.mvcc.Compactor;
-import kontiki.kvstore.mvcc.FormatMigration;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreView;
@@ -68,23 +67,6 @@ public final class OfflineMaintenance {
               }
               engine.reclaim();
               return compactor.removed();
-            });
-  }
-
-  /**
-   * Converts the data to format 6.
-   *
-   * @throws EtcdMemberStartException if the member is running or the directory has no member
-   */
-  public static void revertFormat(Path directory) throws IOException {
-    var _ =
-        withEngine(
-            directory,
-            engine -> {
-              try (MvccStore store = new MvccStore(engine, new HeaderIds(0, 0))) {
-                new FormatMigration(store).revert();
-                return store.state();
-              }
             });
   }
 

@@ -46,7 +46,8 @@ final class RaftLogDirectory {
     recover();
     if (Files.isSymbolicLink(log) && isOwn(Files.readSymbolicLink(log))) {
       locate(wal);
-    } else if (wal != null && isUsable(wal)) {
+    } else if (wal != null) {
+      requireUsable(wal);
       moveTo(wal.resolve("raft-" + UUID.randomUUID()));
     }
   }
@@ -94,8 +95,8 @@ final class RaftLogDirectory {
     }
   }
 
-  /** Earlier versions ignored the flag, so it may name a volume that is no longer mounted. */
-  private boolean isUsable(Path wal) {
+  /** A missing directory is not created for an existing log, since its disk may not be mounted. */
+  private void requireUsable(Path wal) {
     String problem;
     try {
       if (wal.startsWith(member.toAbsolutePath().normalize())) {
@@ -103,17 +104,18 @@ final class RaftLogDirectory {
       } else if (Files.isSymbolicLink(log)) {
         problem = log + " is a symbolic link";
       } else if (Files.exists(log) && !Files.exists(wal)) {
-        problem = "it does not exist; create it and restart to move the log there";
+        problem = "it does not exist";
       } else if (!Files.isWritable(Files.createDirectories(wal))) {
         problem = "it is not writable";
       } else {
-        return true;
+        return;
       }
     } catch (IOException e) {
       problem = "it cannot be created: " + e;
     }
-    LOG.warn("the raft log stays in {}, and --wal-dir {} is not used: {}", log, wal, problem);
-    return false;
+    throw new EtcdMemberStartException(
+        "cannot keep the raft log in --wal-dir %s: %s. Fix that, or remove the flag to keep it in %s"
+            .formatted(wal, problem, log));
   }
 
   private void moveTo(Path target) throws IOException {

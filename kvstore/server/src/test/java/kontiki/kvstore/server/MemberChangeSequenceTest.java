@@ -5,17 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.Member;
-import kontiki.kvstore.api.pb.MemberListResponse;
-import kontiki.kvstore.mvcc.Command.ChangeMembers;
 import kontiki.kvstore.server.membership.MembershipSettings;
-import kontiki.kvstore.server.raft.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,52 +119,15 @@ class MemberChangeSequenceTest {
     }
   }
 
-  /** The member that is down may run a version that would refuse the entry. */
   @Test
-  void addsSecondLearnerOnlyIfAllStartedMembersSupportIt()
-      throws IOException, InterruptedException {
+  void addsSecondLearnerWhileTheFirstIsDown() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).with(THREE_LEARNERS)) {
       cluster.startAll();
       MemberRequests requests = new MemberRequests(cluster, 1);
       requests.addAndStart(2, true);
       cluster.stop(2);
-      assertThatThrownBy(() -> requests.add(3, true))
-          .hasMessageContaining(EtcdError.UNHEALTHY.message());
-      assertThat(requests.list()).hasSize(2);
-
-      cluster.join(2);
-      cluster.awaitReady(2);
       requests.add(3, true);
       assertThat(requests.list()).filteredOn(Member::getIsLearner).hasSize(2);
-    }
-  }
-
-  /** A follower of release de3bd7f8 sends this message once, and passes on the response. */
-  @Test
-  void leaderForwardsItsOwnRemovalToSuccessor() throws Exception {
-    try (TestCluster cluster = TestCluster.started(directory, 3)) {
-      int leader = cluster.leader();
-      int follower = leader % 3 + 1;
-      long id = cluster.server(leader).role().self();
-      byte[] members =
-          MemberListResponse.newBuilder()
-              .addMembers(Member.newBuilder().setID(id))
-              .build()
-              .toByteArray();
-      ByteBuffer removal =
-          ByteBuffer.allocate(1 + members.length)
-              .put((byte) ChangeMembers.Kind.REMOVE.ordinal())
-              .put(members)
-              .flip();
-
-      ByteBuffer response =
-          cluster.server(follower).node().request(id, new PeerMessage.ChangeMembers(removal)).get();
-
-      assertThat(response.get()).as("0 means success").isZero();
-      assertThat(MemberListResponse.parseFrom(response).getMembersList())
-          .extracting(Member::getID)
-          .hasSize(2)
-          .doesNotContain(id);
     }
   }
 

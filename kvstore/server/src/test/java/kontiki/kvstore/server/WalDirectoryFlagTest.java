@@ -64,11 +64,11 @@ class WalDirectoryFlagTest {
 
   @Test
   void movesExistingLogOnceWalDirectoryExists() throws Exception {
-    assertThat(addKey(MEMBER + "--wal-dir $DIR/m1/member/wal")).isEqualTo(1);
-    assertThat(addKey(WITH_WAL)).isEqualTo(2);
-    assertThat(cluster.warnings())
-        .anyMatch(line -> line.contains("it is inside"))
-        .anyMatch(line -> line.contains("create it and restart"));
+    assertThat(addKey(MEMBER)).isEqualTo(1);
+    assertThatThrownBy(() -> cluster.start(MEMBER + "--wal-dir $DIR/m1/member/wal"))
+        .hasMessageContaining("it is inside");
+    assertThatThrownBy(() -> cluster.start(WITH_WAL)).hasMessageContaining("it does not exist");
+    assertThat(addKey(MEMBER)).isEqualTo(2);
     Files.createDirectory(wal);
     // Only the log has the keys now.
     TestCluster.wipe(member.resolve("db"));

@@ -20,7 +20,6 @@ record ClusterSelectionCheck(IExecutionStrategy next) implements IExecutionStrat
           "kontiki kv backup changes",
           "kontiki kv backup verify",
           "kontiki kv hashkv",
-          "kontiki kv revert-format",
           "kontiki kv version");
 
   @Override

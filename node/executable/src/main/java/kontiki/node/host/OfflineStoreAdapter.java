@@ -27,9 +27,4 @@ final class OfflineStoreAdapter implements OfflineStore {
   public void defragment(Path dataDirectory) throws IOException {
     OfflineMaintenance.defragment(dataDirectory);
   }
-
-  @Override
-  public void revertFormat(Path dataDirectory) throws IOException {
-    OfflineMaintenance.revertFormat(dataDirectory);
-  }
 }

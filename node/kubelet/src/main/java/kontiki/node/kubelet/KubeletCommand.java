@@ -85,7 +85,7 @@ public final class KubeletCommand implements Callable<Integer> {
   @Option(
       names = "--container-runtime-ca-file",
       paramLabel = "FILE",
-      description = "CA of the runtime's streaming server; --client-ca-file is trusted too.")
+      description = "CA of the runtime's streaming server (default: --client-ca-file).")
   private @Nullable Path runtimeCa;
 
   @Option(
@@ -119,11 +119,7 @@ public final class KubeletCommand implements Callable<Integer> {
             requiredPath(fields, "--tls-cert-file", "tlsCertFile"),
             requiredPath(fields, "--tls-private-key-file", "tlsPrivateKeyFile"),
             clientCaFile);
-    // A container runtime started by an earlier version presents a node certificate.
-    TlsIdentity streams =
-        runtimeCa == null
-            ? TlsIdentity.trusting(clientCaFile)
-            : TlsIdentity.trusting(runtimeCa, clientCaFile);
+    TlsIdentity streams = TlsIdentity.trusting(runtimeCa == null ? clientCaFile : runtimeCa);
     OomScoreAdj.apply(fields.text("oomScoreAdj"));
     KubeletConfig config = config(settings);
     KubeConfig credentials = KubeConfig.load(kubeconfig);

@@ -174,11 +174,6 @@ public final class ApiServer implements AutoCloseable {
     handlers.certificates.includeLocal(directory);
   }
 
-  /** Lists problems on the server's Lease for as long as it runs. */
-  void reportFileProblems(List<String> problems) {
-    configReloader.addProblems(problems);
-  }
-
   private ApiServerHealthChecks health() {
     DatastoreReadinessCheck datastore = new DatastoreReadinessCheck(core.storage);
     return new ApiServerHealthChecks()

@@ -5,7 +5,6 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -182,7 +181,6 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ApiServer server = start(configuration(), CONNECT_TIMEOUT);
-    server.reportFileProblems(startupFileProblems());
     if (certificateDirectory != null) {
       server.exportCertificates(certificateDirectory);
     }
@@ -206,13 +204,6 @@ public final class ApiServerCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Returns what has no effect in the files that are read only once. */
-  List<String> startupFileProblems() throws IOException {
-    List<String> problems = new ArrayList<>();
-    var _ = tracing.settings(problems::add);
-    return problems;
-  }
-
   /** Converts the flags to a configuration. An invalid flag is reported in a one-line error. */
   ApiServerConfiguration configuration() {
     int concurrencyLimit = concurrencyLimit();
@@ -221,7 +212,7 @@ public final class ApiServerCommand implements Callable<Integer> {
     List<ServiceCidr> services =
         ApiServerFlagParser.parseOrFail(
             "--service-cluster-ip-range", serviceCidrs, ServiceCidr::parseAll);
-    TracingSettings traces = tracing.settings(warning -> LOG.warn("{}", warning));
+    TracingSettings traces = tracing.settings();
     return new ApiServerConfiguration(
         store.store(),
         encryption.settings(),

@@ -13,7 +13,4 @@ public interface OfflineStore {
 
   /** Releases the disk space used by overwritten, deleted or compacted data. */
   void defragment(Path dataDirectory) throws IOException;
-
-  /** Converts the data to on-disk format 6. */
-  void revertFormat(Path dataDirectory) throws IOException;
 }

@@ -59,12 +59,8 @@ public final class MemberChangeHandler {
   /** Handles a change forwarded by another member. Blocks. */
   public byte[] handle(PeerMessage.ChangeMembers message) {
     ChangeMembers change = MemberChangeCodec.decode(message.change());
-    // Older versions do not retry, so a leader that hands over forwards its own removal.
     return MemberChangeCodec.encode(
-        counted(() ->
-            removesThisMember(change)
-                ? changeAndCatchUp(change)
-                : changeAsLeader(change, Deadline.after(REQUEST_TIMEOUT))));
+        counted(() -> changeAsLeader(change, Deadline.after(REQUEST_TIMEOUT))));
   }
 
   /** Returns whether a client or another member is waiting for a response. */

@@ -17,15 +17,12 @@ import kontiki.kvstore.mvcc.Command.ChangeMembers;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rejects membership changes that could cause quorum loss, following etcd's strict-reconfig-check:
  * enough members must have started, and enough must be reachable now. Blocks the caller.
  */
 final class ReconfigurationCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(ReconfigurationCheck.class);
 
   /** The fraction of the leader's log that a learner must have to be promoted. */
   private static final double LEARNER_READY_RATIO = 0.9;
@@ -79,40 +76,7 @@ final class ReconfigurationCheck {
     if (isDuplicate) {
       return EtcdError.PEER_URL_EXIST;
     }
-    return learners < settings.maxLearners()
-        ? validateVersions(members)
-        : EtcdError.TOO_MANY_LEARNERS;
-  }
-
-  /**
-   * An older version would refuse the entry that adds a second learner, and its member table would
-   * differ from then on. The version of a member that is down is unknown.
-   */
-  private @Nullable EtcdError validateVersions(List<Member> members) {
-    var inRaftGroup = node.members().view().all();
-    List<Member> unconfirmed =
-        members.stream()
-            .filter(member -> member.getID() != node.role().self())
-            .filter(member -> isStarted(member) || inRaftGroup.contains(member.getID()))
-            .toList();
-    // The connection to a member that has just started may not be open yet.
-    Deadline deadline = Deadline.after(timeout);
-    do {
-      Set<Long> confirmed =
-          sendToAll(MemberIds.of(unconfirmed), new PeerMessage.CheckMultipleLearners()).keySet();
-      unconfirmed =
-          unconfirmed.stream().filter(member -> !confirmed.contains(member.getID())).toList();
-    } while (!unconfirmed.isEmpty() && deadline.pause());
-    if (unconfirmed.isEmpty()) {
-      return null;
-    }
-    LOG.warn(
-        "cannot add another learner while members are down or run a version without"
-            + " --max-learners; start, upgrade or remove them members={}",
-        unconfirmed.stream().map(member -> Long.toHexString(member.getID())).toList());
-    return reachableMembers(unconfirmed).isEmpty()
-        ? EtcdError.UNHEALTHY
-        : EtcdError.TOO_MANY_LEARNERS;
+    return learners < settings.maxLearners() ? null : EtcdError.TOO_MANY_LEARNERS;
   }
 
   private @Nullable EtcdError validateQuorumAfterAdd(Member added, List<Member> voters) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * The response to {@link PeerMessage.GetAppliedIndex}: the index (8 bytes), one byte for each flag,
- * and the delay (8 bytes). Earlier versions send and read only the first one or two of these.
+ * and the delay (8 bytes).
  *
  * @param isCold whether the member started so recently that the JIT compiler still slows it down
  * @param isUnfit whether the member should not become the leader
@@ -32,11 +32,10 @@ public record MemberProgress(
   }
 
   public static MemberProgress decode(ByteBuffer in) {
-    return new MemberProgress(
-        in.getLong(), flag(in), flag(in), flag(in), in.hasRemaining() ? in.getLong() : 0);
+    return new MemberProgress(in.getLong(), flag(in), flag(in), flag(in), in.getLong());
   }
 
   private static boolean flag(ByteBuffer in) {
-    return in.hasRemaining() && in.get() == 1;
+    return in.get() == 1;
   }
 }

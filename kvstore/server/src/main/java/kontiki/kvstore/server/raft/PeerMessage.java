@@ -66,12 +66,6 @@ public sealed interface PeerMessage {
    */
   record FetchingSnapshot(boolean done) implements PeerMessage {}
 
-  /**
-   * Checks that the recipient can apply an ADD entry that lists counted learners. The response is
-   * empty. Versions that cannot apply it reject this message type.
-   */
-  record CheckMultipleLearners() implements PeerMessage {}
-
   default byte[] encode() {
     return switch (this) {
       case Forward m -> {
@@ -99,7 +93,6 @@ public sealed interface PeerMessage {
       case DataChecksum m -> numbers(13, m.revision);
       case SubscribeCommits _ -> numbers(14);
       case FetchingSnapshot m -> numbers(15, m.done ? 1 : 0);
-      case CheckMultipleLearners _ -> numbers(16);
     };
   }
 
@@ -135,7 +128,7 @@ public sealed interface PeerMessage {
       case 13 -> new DataChecksum(in.getLong());
       case 14 -> new SubscribeCommits();
       case 15 -> new FetchingSnapshot(in.getLong() != 0);
-      case 16 -> new CheckMultipleLearners();
+      // Release 1.1.0 sends type 16, so a new message must not use that number.
       default -> throw new IllegalArgumentException("unknown peer message type " + kind);
     };
   }

@@ -65,7 +65,6 @@ final class PeerRequestHandler implements BiFunction<Long, ByteBuffer, Completab
         node.markAwaitedBy(sender);
         yield CompletableFuture.completedFuture(new byte[0]);
       }
-      case PeerMessage.CheckMultipleLearners _ -> CompletableFuture.completedFuture(new byte[0]);
       case PeerMessage.ProbeMember probe ->
           runBlocking(() -> new byte[] {(byte) (node.refusesConnections(probe.member()) ? 1 : 0)});
       case PeerMessage.GetAppliedIndex _ ->

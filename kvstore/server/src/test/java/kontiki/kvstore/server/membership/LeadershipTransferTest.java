@@ -2,7 +2,6 @@ package kontiki.kvstore.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import kontiki.kvstore.server.raft.MemberProgress;
@@ -22,12 +21,6 @@ class LeadershipTransferTest {
     assertThat(choose(UNFIT, COLD)).isEqualTo(1);
     assertThat(choose(null, COLD)).isEqualTo(1);
     assertThat(choose(BEHIND, BEHIND)).isZero();
-  }
-
-  @Test
-  void memberOfEarlierVersionIsWarm() {
-    assertThat(MemberProgress.decode(ByteBuffer.allocate(8).putLong(0, 1000))).isEqualTo(WARM);
-    assertThat(MemberProgress.decode(ByteBuffer.allocate(9).putLong(0, 1000))).isEqualTo(WARM);
   }
 
   /** A null member never responds. */

@@ -9,7 +9,6 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -68,32 +67,7 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
       String logger = equals < 0 ? Logger.ROOT_LOGGER_NAME : entry.substring(0, equals).strip();
       String level = entry.substring(equals + 1).strip();
       context.getLogger(logger).setLevel(Level.toLevel(level, Level.INFO));
-      for (String renamed : currentNames(logger)) {
-        context.getLogger(renamed).setLevel(Level.toLevel(level, Level.INFO));
-      }
     }
-  }
-
-  /** In 1.0, the setup modules had their packages below {@code kontiki.node.host}. */
-  private static List<String> currentNames(String logger) {
-    List<String> parts = List.of(logger.split("\\.", -1));
-    if (!(logger + ".").startsWith("kontiki.node.host.")) {
-      return List.of();
-    } else if (parts.size() == 3) {
-      return List.of("kontiki.node.setup");
-    }
-    String current =
-        switch (parts.get(3)) {
-          case "cluster" -> "spec";
-          case "machine", "service", "firewall", "outbound", "images", "registry" -> "host";
-          case "supervise" -> "supervisor";
-          case "bringup", "teardown", "join", "plane" -> "bootstrap";
-          case "backup", "secrets", "trust", "upgrade" -> "maintenance";
-          case "doctor", "network" -> "doctor";
-          case "command", "kubeadm", "configuration", "flags", "migrate", "restore" -> "cli";
-          default -> "";
-        };
-    return current.isEmpty() ? List.of() : List.of("kontiki.node.setup." + current);
   }
 
   static Encoder<ILoggingEvent> encoder(LoggerContext context) {

@@ -6,8 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import io.netty.util.NetUtil;
 import io.netty.util.internal.MacAddressUtil;
-import kontiki.node.setup.spec.ClusterSpec;
-import kontiki.node.setup.supervisor.Supervisor;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -25,16 +23,6 @@ class LogConfigurationTest {
     assertThat(context.getLogger("ROOT").getLevel()).isEqualTo(Level.WARN);
     assertThat(context.getLogger("kontiki.kvstore.server").getEffectiveLevel())
         .isEqualTo(Level.DEBUG);
-  }
-
-  @Test
-  void aPackageNameOfTheFirstReleaseSelectsItsModule() {
-    LoggerContext context = new LoggerContext();
-    LogConfiguration.apply(
-        context, "warn,kontiki.node.host=info,kontiki.node.host.supervise=debug");
-    assertThat(context.getLogger(Supervisor.class).getEffectiveLevel()).isEqualTo(Level.DEBUG);
-    assertThat(context.getLogger(ClusterSpec.class).getEffectiveLevel()).isEqualTo(Level.INFO);
-    assertThat(context.getLogger("kontiki.node.proxy").getEffectiveLevel()).isEqualTo(Level.WARN);
   }
 
   @Test

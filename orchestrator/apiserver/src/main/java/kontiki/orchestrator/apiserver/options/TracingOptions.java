@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.options;
 
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 import kontiki.base.tracing.Tracer;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.tracing.TracingSettings;
@@ -17,22 +16,15 @@ public final class TracingOptions {
   @Option(
       names = FLAG,
       paramLabel = "PATH",
-      description =
-          "TracingConfiguration that sends spans to an OpenTelemetry collector. If it is invalid,"
-              + " tracing is off.")
+      description = "TracingConfiguration that sends spans to an OpenTelemetry collector.")
   private String file = "";
 
-  /** Returns null if tracing is off. Earlier releases ignored the flag, so errors only warn. */
-  public @Nullable TracingSettings settings(Consumer<String> warnings) {
-    try {
-      return file.isEmpty()
-          ? null
-          : ApiServerFlagParser.parseOrFail(
-              FLAG, ApiServerFlagParser.readFile(FLAG, Path.of(file)), TracingOptions::parse);
-    } catch (IllegalArgumentException e) {
-      warnings.accept(e.getMessage() + "; tracing is off");
-      return null;
-    }
+  /** Returns null if tracing is off. */
+  public @Nullable TracingSettings settings() {
+    return file.isEmpty()
+        ? null
+        : ApiServerFlagParser.parseOrFail(
+            FLAG, ApiServerFlagParser.readFile(FLAG, Path.of(file)), TracingOptions::parse);
   }
 
   private static TracingSettings parse(byte[] text) {

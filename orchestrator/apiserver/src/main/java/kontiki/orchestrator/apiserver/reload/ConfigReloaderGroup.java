@@ -3,8 +3,6 @@ package kontiki.orchestrator.apiserver.reload;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.reload.ConfigFileReloader.ConfigConsumer;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
@@ -14,7 +12,6 @@ public final class ConfigReloaderGroup implements AutoCloseable {
   private final String server;
   private final InstantSource clock;
   private final List<ConfigFileReloader<?>> reloaders = new ArrayList<>();
-  private final List<String> lastingProblems = new CopyOnWriteArrayList<>();
 
   /**
    * @param server identifies this server in the metrics
@@ -42,17 +39,9 @@ public final class ConfigReloaderGroup implements AutoCloseable {
     reloaders.forEach(ConfigFileReloader::start);
   }
 
-  /** Adds problems of files that are not reloaded. */
-  public void addProblems(List<String> problems) {
-    lastingProblems.addAll(problems);
-  }
-
   /** Returns what is not in effect. */
   public List<String> problems() {
-    return Stream.concat(
-            reloaders.stream().flatMap(reloader -> reloader.problem().stream()),
-            lastingProblems.stream())
-        .toList();
+    return reloaders.stream().flatMap(reloader -> reloader.problem().stream()).toList();
   }
 
   public void writeMetrics(MetricsWriter out) {

@@ -149,8 +149,8 @@ public final class CheckpointFetcher {
   }
 
   /**
-   * Asks the other members to retain their logs. Best effort: a member that misses the request, or
-   * runs an older release, compacts its log as usual.
+   * Asks the other members to retain their logs. Best effort: a member that misses the request
+   * compacts its log as usual.
    */
   private void notifyOthers(boolean done) {
     lastNotifiedNanos = System.nanoTime();

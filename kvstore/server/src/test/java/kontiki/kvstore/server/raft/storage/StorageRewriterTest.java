@@ -17,6 +17,7 @@ import kontiki.kvstore.mvcc.FormatMigration;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.Table;
+import kontiki.kvstore.mvcc.WriteSet;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.simulation.SimulatedProcess;
@@ -49,7 +50,10 @@ class StorageRewriterTest {
 
   @Test
   void migratesOnlyOnceTheDiskHasTheSpace() {
-    new FormatMigration(store).revert();
+    WriteSet unfinishedMigration = new WriteSet();
+    unfinishedMigration.put(Table.META, new byte[] {'V'}, new byte[0]);
+    store.engine().write(unfinishedMigration);
+    store.engine().flush();
     store.close();
     open();
     FormatMigration migration = new FormatMigration(store);

@@ -65,8 +65,7 @@ public final class ComponentLauncher {
   static SortedMap<String, String> environment(ClusterSpec spec, String component, JvmRole role) {
     SortedMap<String, String> environment = identityVariables(spec, component);
     environment.put(Release.VARIABLE, Release.current().toString());
-    // Also set if empty: the process must not inherit the options of the one that starts it, and
-    // the launcher of an older release then uses its defaults.
+    // Also set if empty: the process must not inherit the options of the one that starts it.
     environment.put(JVM_OPTIONS_VARIABLE, role.options(spec));
     environment.put(
         JVM_COMMAND_VARIABLE, spec.slot().command("up") + " --jvm-options " + role.flagValue());

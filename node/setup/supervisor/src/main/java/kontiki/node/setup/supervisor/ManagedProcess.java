@@ -20,9 +20,6 @@ final class ManagedProcess {
   /** Why this supervisor stopped the process; empty if it did not. */
   String stopReason = "";
 
-  /** The process whose exit triggers a postponed restart of this one. */
-  Optional<ProcessIdentity> restartAfter = Optional.empty();
-
   ManagedProcess(ProcessSpec processSpec, Instant now) {
     this.processSpec = processSpec;
     this.monitored =

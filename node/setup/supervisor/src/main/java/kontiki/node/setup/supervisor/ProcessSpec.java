@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import kontiki.base.Release;
-import kontiki.node.setup.host.containerd.ContainerdSetup;
 import kontiki.node.setup.host.network.NodeBridgeNetwork;
 import kontiki.node.setup.host.processes.ProcessIdentity;
 
@@ -30,6 +29,8 @@ public record ProcessSpec(
   /** The environment variable with a hash of a process's startup flags and settings. */
   static final String SETTINGS_VARIABLE = "KONTIKI_SETTINGS";
 
+  public static final String UNKNOWN_RELEASE = "an earlier release";
+
   public ProcessSpec {
     command = List.copyOf(command);
     components = List.copyOf(components);
@@ -42,14 +43,6 @@ public record ProcessSpec(
         .equals(Optional.ofNullable(environment.get(SETTINGS_VARIABLE)));
   }
 
-  /** Returns whether an adopted process must restart to get these settings. */
-  boolean hasNewerSettingsThan(ProcessIdentity process) {
-    // A containerd started by an older release lacks the variable, and has outdated settings.
-    return (process.variable(SETTINGS_VARIABLE).isPresent()
-            || environment.containsKey(ContainerdSetup.CONFIGURATION_HASH))
-        && !matchesSettingsOf(process);
-  }
-
   /** Returns whether a process runs this release. True for containerd, which has none. */
   boolean matchesReleaseOf(ProcessIdentity process) {
     String release = environment.get(Release.VARIABLE);
@@ -58,16 +51,7 @@ public record ProcessSpec(
 
   /** Returns the name of the release that a Kontiki process runs. */
   public static String releaseOf(ProcessIdentity process) {
-    return process.variable(Release.VARIABLE).orElse("an earlier release");
-  }
-
-  /** Returns whether this process runs the kubelet whose container runtime is the other one. */
-  boolean runsKubeletOf(ProcessSpec runtime) {
-    return components.stream()
-        .map(SupervisedComponent::name)
-        .filter(component -> component.endsWith("/kubelet"))
-        .map(kubelet -> ContainerdSetup.componentName(kubelet.substring(0, kubelet.indexOf('/'))))
-        .anyMatch(runtime.name::equals);
+    return process.variable(Release.VARIABLE).orElse(UNKNOWN_RELEASE);
   }
 
   /**

@@ -123,9 +123,6 @@ public final class Supervisor {
       Instant now = monotonic.instant();
       pendingSpecs.getAndSet(List.of()).forEach(this::applySpec);
       for (ManagedProcess entry : managed) {
-        if (entry.restartAfter.filter(other -> !other.isAlive()).isPresent()) {
-          restartForSettings(entry);
-        }
         reconcile(entry, now);
       }
       rotateLogs(now);
@@ -177,7 +174,6 @@ public final class Supervisor {
 
   private static void restartForSettings(ManagedProcess entry) {
     entry.stopReason = "its settings have changed";
-    entry.restartAfter = Optional.empty();
     entry.monitored.forEach(monitor -> monitor.tracker.resetBackoff());
     entry.process().ifPresent(ProcessIdentity::terminate);
   }
@@ -196,31 +192,12 @@ public final class Supervisor {
         entry.onStarted(process, monotonic.instant());
         if (!entry.processSpec.matchesReleaseOf(process)) {
           entry.stopReason = "planned restart to replace " + ProcessSpec.releaseOf(process);
-        } else if (entry.processSpec.hasNewerSettingsThan(process)) {
-          entry.restartAfter = outdatedKubeletOf(entry, running);
-          if (entry.restartAfter.isEmpty()) {
-            restartForSettings(entry);
-          }
+        } else if (!entry.processSpec.matchesSettingsOf(process)) {
+          restartForSettings(entry);
         }
         LOG.info("adopted: process={} pid={}", entry.processSpec.name(), process.pid());
       }
     }
-  }
-
-  /**
-   * Returns the kubelet that uses this containerd, if it runs another release. An older kubelet
-   * reports NotReady when its runtime restarts, which takes the node's pods out of their Services.
-   */
-  private Optional<ProcessIdentity> outdatedKubeletOf(
-      ManagedProcess runtime, Map<String, ProcessIdentity> running) {
-    return managed.stream()
-        .map(entry -> entry.processSpec)
-        .filter(other -> other.runsKubeletOf(runtime.processSpec))
-        .flatMap(kubelet ->
-            Optional.ofNullable(running.get(kubelet.name()))
-                .filter(process -> !kubelet.matchesReleaseOf(process))
-                .stream())
-        .findFirst();
   }
 
   private void reconcile(ManagedProcess entry, Instant now) throws InterruptedException {
@@ -274,7 +251,6 @@ public final class Supervisor {
       var _ = child.onExit().thenRun(wakeUps::wake);
       entry.started = now;
       entry.stopReason = "";
-      entry.restartAfter = Optional.empty();
       entry.onStarted(identity.get(), now);
       LOG.info("started: process={} pid={}", processSpec.name(), child.pid());
     } catch (IOException failed) {

@@ -139,29 +139,7 @@ class SupervisorTest {
     assertThat(unchanged.isAlive()).isTrue();
   }
 
-  @Test
-  @Tag("long")
-  void containerdKeepsOldSettingsUntilOlderKubeletExits() throws InterruptedException {
-    supervise(
-        withSettings("kn1/containerd", "old"), kubelet("1"), withSettings("kn2/containerd", "old"));
-    await(() -> runs("kn1/containerd") && runs("kn1/kubelet") && runs("kn2/containerd"));
-    ProcessIdentity runtime = report("kn1/containerd").process().orElseThrow();
-    stopSupervisor();
 
-    ProcessSpec changed = withSettings("kn1/containerd", "new");
-    supervise(changed, kubelet("2"), withSettings("kn2/containerd", "new"));
-    await(() -> runs("kn2/containerd") && report("kn2/containerd").restarts() == 1);
-    assertThat(runtime.isAlive()).isTrue();
-
-    report("kn1/kubelet").process().orElseThrow().terminate();
-    await(() -> report("kn1/containerd").process().filter(changed::matchesSettingsOf).isPresent());
-  }
-
-  private ProcessSpec kubelet(String release) {
-    ProcessSpec process = process("kn1/node", List.of("kn1/kubelet"), "exec sleep 1000");
-    process.environment().put(Release.VARIABLE, release);
-    return process;
-  }
 
   private ProcessSpec withSettings(String name, String settings) {
     ProcessSpec process = process(name, "exec sleep 1000");

@@ -140,7 +140,7 @@ public final class ComponentFlagValidator {
       case ControllerSelectionFlags options -> options.disabled();
       case AdmissionOptions options -> options.settings();
       case ServiceAccountOptions options -> options.maxExpirationSeconds();
-      case TracingOptions options -> options.settings(warnings::add);
+      case TracingOptions options -> options.settings();
       case RuntimeConfigOptions options -> options.served();
       case ServingOptions options -> options.tlsParameters();
       case KubeletConfigFlags options -> options.read(options.loadFiles(), warnings::add);

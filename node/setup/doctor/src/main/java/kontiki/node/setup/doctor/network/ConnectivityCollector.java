@@ -153,7 +153,6 @@ public final class ConnectivityCollector {
               address,
               NodeConnectivityProber.PATH,
               NodeConnectivityProber.PROBE_TIMEOUT);
-      // A node on an older release does not probe its peers, and returns 404.
       List<NodeProbeResult> links =
           response.status() == OK
               ? NodeProbeResult.of(

@@ -109,8 +109,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
           .forEach(node ->
               problems.add(
                   node.peer().name()
-                      + " has not reported its connectivity yet: it has just started, or runs an"
-                      + " older release"));
+                      + " has not reported its connectivity yet: it has just started"));
     }
     Map<Failure, Map<String, NodeProbeResult>> failures = new LinkedHashMap<>();
     for (NodeConnectivity node : nodes) {

@@ -102,9 +102,7 @@ class ConnectivityReportTest {
         new ConnectivityReport(List.of(node(ALPHA), node(BETA, reachable(ALPHA, 9))), "");
     assertThat(report.isHealthy()).isFalse();
     assertThat(report.text())
-        .endsWith(
-            "alpha has not reported its connectivity yet: it has just started, or runs an older"
-                + " release");
+        .endsWith("alpha has not reported its connectivity yet: it has just started");
   }
 
   @Test

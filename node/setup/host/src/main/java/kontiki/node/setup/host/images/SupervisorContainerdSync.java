@@ -6,19 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import kontiki.base.files.FileWatcher;
 import kontiki.node.setup.host.containerd.ContainerdDropIns;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
 import kontiki.node.setup.host.containerd.StandardPaths;
-import kontiki.node.setup.host.processes.ClusterProcessFinder;
-import kontiki.node.setup.host.processes.ProcessIdentity;
-import kontiki.node.setup.host.registry.HttpProxyVariables;
-import kontiki.node.setup.host.registry.RegistrySettings;
-import kontiki.node.setup.host.registry.RegistrySettingsStore;
 import kontiki.node.setup.host.registry.RegistrySync;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostProblems;
@@ -42,7 +33,6 @@ public final class SupervisorContainerdSync {
    * keep the built-in images imported. Call this before containerd starts.
    */
   public static void start(ClusterSpec spec) {
-    keepInheritedProxy(spec);
     FileWatcher watcher = new FileWatcher(inputs(spec));
     List<String> problems = refresh(spec, List.of());
     Thread.ofVirtual()
@@ -51,33 +41,6 @@ public final class SupervisorContainerdSync {
     Thread.ofVirtual().name("images").start(new BuiltInImageImporter(spec)::run);
     if (spec.network().isHostNode()) {
       Thread.ofVirtual().name("registries").start(new RegistrySync(spec)::run);
-    }
-  }
-
-  /**
-   * Saves the proxy settings that a containerd started by an older release inherited from its
-   * supervisor's environment.
-   */
-  private static void keepInheritedProxy(ClusterSpec spec) {
-    Optional<ProcessIdentity> oldRuntime =
-        new ClusterProcessFinder(spec.id())
-            .component(ContainerdSetup.componentName(spec.localNodes().getFirst().name()))
-            .filter(process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).isEmpty());
-    Map<String, String> environment = new TreeMap<>();
-    for (String name : RegistrySettings.PROXY_VARIABLES) {
-      oldRuntime
-          .flatMap(process ->
-              process.variable(name).or(() -> process.variable(name.toLowerCase(Locale.ROOT))))
-          .ifPresent(value -> environment.put(name, value));
-    }
-    try {
-      RegistrySettings proxy = HttpProxyVariables.capture(environment);
-      RegistrySettingsStore files = new RegistrySettingsStore(spec.layout());
-      if (!proxy.isEmpty() && files.effective().all(RegistrySettings.Kind.PROXY).isEmpty()) {
-        files.changeHost(proxy);
-      }
-    } catch (IOException | IllegalArgumentException e) {
-      LOG.warn("cannot preserve containerd's proxy settings: reason={}", e.getMessage());
     }
   }
 

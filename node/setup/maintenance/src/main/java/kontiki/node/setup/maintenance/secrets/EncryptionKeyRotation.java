@@ -12,7 +12,6 @@ import kontiki.base.cli.Step;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.bootstrap.controlplane.EncryptionKeySync;
 import kontiki.node.setup.maintenance.secrets.SecretEncryptionScanner.StoredSecret;
-import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.spec.SecretEncryptionKeys;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
@@ -33,8 +32,6 @@ public final class EncryptionKeyRotation {
   private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(90);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  private static final String CONFIG_HASH_METRIC =
-      "apiserver_encryption_config_controller_last_config_info";
 
   private final PkiDirectory pki;
   private final KubeConfig admin;
@@ -136,18 +133,12 @@ public final class EncryptionKeyRotation {
   }
 
   /** Returns why a server does not use these keys yet, or empty if it does. */
-  private static Optional<String> problem(ApiClient server, String hash) throws IOException {
+  private static Optional<String> problem(ApiClient server, String hash) {
     String metrics;
     try {
       metrics = new String(server.get("/metrics"), StandardCharsets.UTF_8);
     } catch (ApiException unreachable) {
       return Optional.of("does not respond (" + unreachable.getMessage() + "): start it");
-    }
-    if (!metrics.contains(CONFIG_HASH_METRIC)) {
-      throw new IOException(
-          ("the API server at %s runs an older release that does not reload these keys: run"
-                  + " '%s upgrade apply' there, then run this command again")
-              .formatted(server.server(), ProgramName.NAME));
     }
     return metrics.contains(hash)
         ? Optional.empty()

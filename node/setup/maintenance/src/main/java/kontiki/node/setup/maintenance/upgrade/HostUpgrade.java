@@ -48,6 +48,7 @@ public record HostUpgrade(ClusterSpec spec, StepPrinter printer, Consumer<String
     if (plan.outdated().isEmpty() && !isResumed) {
       return List.of();
     }
+    plan.requireRollingUpgrade();
     ClusterUpSequence.lastRelease(layout).requireReadable(layout.root());
     var restarts = new ComponentRollingRestart(spec, PkiDirectory.open(layout.pki()), progress);
     List<Step> steps = new ArrayList<>();

@@ -1,5 +1,6 @@
 package kontiki.node.setup.maintenance.upgrade;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import kontiki.base.Release;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ProcessSpec;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.node.setup.supervisor.SupervisedComponent;
@@ -34,6 +36,9 @@ public record UpgradePlan(Release installed, List<RunningProcess> runningProcess
       return name.equals(ProcessTopology.SUPERVISOR);
     }
   }
+
+  /** This release works beside the processes of that one, and of later ones. */
+  private static final Release OLDEST_PEER = new Release("1.1.0", "");
 
   public UpgradePlan {
     runningProcesses = List.copyOf(runningProcesses);
@@ -81,6 +86,26 @@ public record UpgradePlan(Release installed, List<RunningProcess> runningProcess
             .filter(running ->
                 running.isSupervisor() || (running.isControlPlane() ? controlPlane : nodes))
             .toList());
+  }
+
+  /**
+   * Checks that the processes can be restarted one at a time.
+   *
+   * @throws IOException if one of them runs a release that is too old for that
+   */
+  void requireRollingUpgrade() throws IOException {
+    for (RunningProcess running : outdated()) {
+      // The first release did not record its version.
+      if (running.release().equals(ProcessSpec.UNKNOWN_RELEASE)
+          || OLDEST_PEER.isNewerThan(running.release().replaceFirst(" .*", ""))) {
+        throw new IOException(
+            ("nothing was restarted, because %s runs %s, and a running cluster can only be upgraded"
+                    + " from %s or later. Upgrade to that release first, or run '%s down"
+                    + " --keep-data' on every host and then '%4$s up'")
+                .formatted(
+                    running.name(), running.release(), OLDEST_PEER.version(), ProgramName.NAME));
+      }
+    }
   }
 
   /** Returns the processes that need a restart. */

@@ -24,12 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Upgrades a cluster from the first release to this build, while clients use its datastore, its API
- * and a Service.
- */
+/** Upgrades a single host with three datastore members from earlier releases to this build. */
 @Tag("long")
-class FirstReleaseUpgradeTest {
+class ThreeMemberUpgradeTest {
   private static final String MEMBERS =
       "--endpoints https://127.0.0.1:2379,https://127.0.0.1:2381,https://127.0.0.1:2383";
 
@@ -59,14 +56,8 @@ class FirstReleaseUpgradeTest {
   @Test
   @Timeout(value = 35, unit = TimeUnit.MINUTES)
   void noRequestFailsAndAllObjectsAreKept() {
-    String firstRelease = Release.launcher(testbed, Release.FIRST);
-    host = testbed.addHost("alpha");
-    cluster = new Cluster(host);
-    testbed.step("the first release starts a cluster with three datastore members");
-    cluster.up(firstRelease, "--members", "3");
-    createObjects();
+    startOn(Release.LAST);
     List<String> identities = identities();
-    host.kontiki("upgrade plan").succeeds("store-m3 +an earlier release");
     upgradeUnderLoad();
 
     testbed.step("all objects are kept, no pod was restarted, and exec and new pods work");
@@ -83,7 +74,25 @@ class FirstReleaseUpgradeTest {
     cluster.down();
   }
 
-  private void createObjects() {
+  @Test
+  @Timeout(value = 35, unit = TimeUnit.MINUTES)
+  void theFirstReleaseMustBeStoppedFirst() {
+    startOn(Release.FIRST);
+    host.kontiki("upgrade apply --yes").fails("can only be upgraded from 1.1.0");
+    host.kontiki("down --keep-data").succeeds();
+    cluster.up(host.launcher(), "--isolated");
+    assertThat(cluster.get(ConfigMap.class, "kept").getData()).containsEntry("colour", "blue");
+    cluster.kubectl("create configmap bad").fails("no map may be called bad");
+    cluster.awaitReadyPods(2, "app=kept");
+    cluster.down();
+  }
+
+  private void startOn(String version) {
+    String launcher = Release.launcher(testbed, version);
+    host = testbed.addHost("alpha");
+    cluster = new Cluster(host);
+    testbed.step("release " + version + " starts a cluster with three datastore members");
+    cluster.up(launcher, "--members", "3");
     cluster.kubectl("create deployment kept --image=kontiki/kubia --replicas=2").succeeds();
     cluster.kubectl("expose deployment kept --port=80 --target-port=8080").succeeds();
     cluster.kubectl("create configmap kept --from-literal=colour=blue").succeeds();
