@@ -115,7 +115,8 @@ class CtlCommandsTest {
             "echo before; read line; echo \"$WORD $line\"; exit 4");
     Result result = namespace.host().run(Host.DEFAULT_TIMEOUT, "hello\n", run);
     assertThat(result.exitCode()).as("%s", result).isEqualTo(4);
-    assertThat(result.stdout()).isEqualTo("before\nheard hello\npod \"once\" deleted\n");
+    assertThat(result.stdout()).isEqualTo("before\nheard hello\n");
+    assertThat(result.stderr()).contains("pod \"once\" deleted");
     namespace.ctl("get pod once").fails("not found");
   }
 

@@ -319,11 +319,15 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   }
 
   @Override
-  public List<ImageMount> holdFiles(String key, ImageSpec image) {
+  public String verboseImageInfo(ImageSpec image) {
     var request = ImageStatusRequest.newBuilder().setImage(image).setVerbose(true).build();
-    String imageInfo =
-        image(QUERY_TIMEOUT_SECONDS, stub -> stub.imageStatus(request))
-            .getInfoOrDefault("info", "");
+    return image(QUERY_TIMEOUT_SECONDS, stub -> stub.imageStatus(request))
+        .getInfoOrDefault("info", "");
+  }
+
+  @Override
+  public List<ImageMount> holdFiles(String key, ImageSpec image) {
+    String imageInfo = verboseImageInfo(image);
     String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems());
     return call(() ->
         snapshots.getOrCreateView(snapshotter, key, ContainerdSnapshotClient.chainId(imageInfo)));

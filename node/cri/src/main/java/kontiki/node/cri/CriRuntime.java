@@ -139,6 +139,11 @@ public interface CriRuntime {
     return imageFilesystems();
   }
 
+  /** Returns the runtime's own JSON description of an image, or an empty string if it has none. */
+  default String verboseImageInfo(ImageSpec image) {
+    return "";
+  }
+
   /**
    * Pins an image's files until they are released, even if the image is removed. Idempotent for the
    * same key.

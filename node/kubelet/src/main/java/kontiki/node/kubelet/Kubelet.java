@@ -254,7 +254,7 @@ public final class Kubelet implements AutoCloseable {
             client,
             node::node,
             clock);
-    streams = new StreamingHandler(pods, deps.runtime(), deps.streams());
+    streams = new StreamingHandler(pods, paths, deps.runtime(), deps.streams());
     certificates = new KubeletCertificateMetrics(deps.clientIdentity(), deps.identity(), clock);
     metrics
         .registry()

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.cli.stream.ContainerStreams;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.BindMountLabeler;
@@ -47,7 +48,9 @@ import picocli.CommandLine.Parameters;
       "  kontiki compose run --rm --no-deps --entrypoint sh web"
     })
 final class ComposeRunCommand extends AbstractComposeCommand {
-  /** Leaves an attached client time to read the output, and cleans up after one that was killed. */
+  /**
+   * Leaves an attached client time to read the exit code, and cleans up after one that was killed.
+   */
   private static final Duration DELETION_DELAY = Duration.ofHours(1);
 
   @Mixin private final KubeconfigOptions kubeconfig = new KubeconfigOptions();
@@ -181,7 +184,7 @@ final class ComposeRunCommand extends AbstractComposeCommand {
       out().println(pod.pod().name());
       return 0;
     }
-    int code = container.attach(pod, process.stdin(), process.tty());
+    int code = container.attach(pod);
     keep = !remove;
     return code;
   }
@@ -214,6 +217,10 @@ final class ComposeRunCommand extends AbstractComposeCommand {
         .objects("spec", "template", "spec", "containers")
         .getFirst()
         .put("stdinOnce", process.stdin());
+    if (!process.detach) {
+      ContainerStreams.requestStartOnAttach(
+          plans.getLast().workload().json().ensureObject("spec").ensureObject("template"));
+    }
     List<ServicePlan> created =
         plans.stream().filter(plan -> !existing.containsKey(plan.name())).toList();
     new ProjectApplier(client, created).prepare();

@@ -22,7 +22,10 @@ final class PauseBinary {
   private static final int PROGRAM_HEADER = 56;
   private static final int SIGACTION = 32;
 
-  private static final int IGNORE_ACTION = ELF_HEADER + 2 * PROGRAM_HEADER;
+  private static final int HEADERS = ELF_HEADER + 2 * PROGRAM_HEADER;
+  static final int BODY_ADDRESS = (int) BASE + HEADERS;
+
+  private static final int IGNORE_ACTION = HEADERS;
   private static final int EXIT_ACTION = IGNORE_ACTION + SIGACTION;
   private static final int HANDLER = EXIT_ACTION + SIGACTION;
   private static final int ENTRY = HANDLER + 16;
@@ -33,7 +36,7 @@ final class PauseBinary {
   private static final long SIG_IGN = 1;
 
   /** The x86-64 kernel requires this, although the handler never returns through the restorer. */
-  private static final long SA_RESTORER = 0x04000000;
+  static final long SA_RESTORER = 0x04000000;
 
   private PauseBinary() {}
 
@@ -41,22 +44,11 @@ final class PauseBinary {
   static byte[] elf(Architecture architecture) {
     CodeBuffer handler = new CodeBuffer(16);
     CodeBuffer entry = new CodeBuffer(256);
-    int machine =
-        switch (architecture) {
-          case AMD64 -> {
-            amd64(handler, entry);
-            yield 62;
-          }
-          case ARM64 -> {
-            arm64(handler, entry);
-            yield 183;
-          }
-        };
-    int size = ENTRY + entry.size();
-    ByteBuffer file = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
-    elfHeader(file, machine);
-    loadHeader(file, size);
-    stackHeader(file);
+    switch (architecture) {
+      case AMD64 -> amd64(handler, entry);
+      case ARM64 -> arm64(handler, entry);
+    }
+    ByteBuffer file = headers(architecture, BASE + ENTRY, ENTRY + entry.size());
     file.putLong(SIG_IGN).putLong(0).putLong(0).putLong(0);
     long restorer = architecture == Architecture.AMD64 ? SA_RESTORER : 0;
     file.putLong(BASE + HANDLER).putLong(restorer).putLong(restorer == 0 ? 0 : BASE + HANDLER);
@@ -65,12 +57,23 @@ final class PauseBinary {
     return file.array();
   }
 
-  private static void elfHeader(ByteBuffer file, int machine) {
+  /** Returns an executable whose body is mapped at {@link #BODY_ADDRESS}. */
+  static byte[] withHeaders(Architecture architecture, long entry, byte[] body) {
+    return headers(architecture, entry, HEADERS + body.length).put(body).array();
+  }
+
+  private static ByteBuffer headers(Architecture architecture, long entry, int size) {
+    ByteBuffer file = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+    elfHeader(file, architecture == Architecture.AMD64 ? 62 : 183, entry);
+    loadHeader(file, size);
+    stackHeader(file);
+    return file;
+  }
+
+  private static void elfHeader(ByteBuffer file, int machine, long entry) {
     file.put(new byte[] {0x7f, 'E', 'L', 'F', 2, 1, 1, 0}).putLong(0); // 64 bit, little endian
     file.putShort((short) 2).putShort((short) machine).putInt(1); // executable, version 1
-    file.putLong(BASE + ENTRY)
-        .putLong(ELF_HEADER)
-        .putLong(0); // entry, program headers, no sections
+    file.putLong(entry).putLong(ELF_HEADER).putLong(0); // entry, program headers, no sections
     file.putInt(0).putShort((short) ELF_HEADER).putShort((short) PROGRAM_HEADER);
     file.putShort((short) 2).putShort((short) 64).putShort((short) 0).putShort((short) 0);
   }
@@ -141,11 +144,11 @@ final class PauseBinary {
     return (int) (BASE + (signal == SIGCHLD ? IGNORE_ACTION : EXIT_ACTION));
   }
 
-  private static int movz(int register, int value) {
+  static int movz(int register, int value) {
     return 0xd2800000 | value << 5 | register;
   }
 
-  private static int movk16(int register, int value) {
+  static int movk16(int register, int value) {
     return 0xf2a00000 | value << 5 | register;
   }
 

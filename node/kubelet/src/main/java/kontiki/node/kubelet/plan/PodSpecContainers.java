@@ -5,11 +5,13 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EphemeralContainer;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import kontiki.orchestrator.client.StartOnAttach;
 import org.jspecify.annotations.Nullable;
 
 /** Accessors for the containers in a pod spec. */
@@ -19,6 +21,16 @@ public final class PodSpecContainers {
   /** Returns the init containers and then the regular ones, without ephemeral containers. */
   public static List<Container> all(PodSpec spec) {
     return Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream()).toList();
+  }
+
+  /**
+   * Returns whether the first run of the first container waits for a client to attach. A terminal
+   * has no separate streams, and the runtime of a RuntimeClass may not share FIFOs with the host.
+   */
+  public static boolean startsOnAttach(Pod pod) {
+    return "true".equals(pod.getMetadata().getAnnotations().get(StartOnAttach.KEY))
+        && pod.getSpec().getRuntimeClassName() == null
+        && !Boolean.TRUE.equals(pod.getSpec().getContainers().getFirst().getTty());
   }
 
   /** Returns the init, regular and ephemeral containers. */

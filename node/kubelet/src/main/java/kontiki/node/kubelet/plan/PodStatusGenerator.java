@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.StartOnAttach;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class PodStatusGenerator {
           "ContainersReady",
           "PodScheduled",
           "AllContainersRestarting",
+          StartOnAttach.KEY,
           "PodResizePending",
           "PodResizeInProgress");
 
@@ -226,6 +228,9 @@ public final class PodStatusGenerator {
       conditions.add(containersReady);
     }
     conditions.add(condition("PodScheduled", true, null, null));
+    if (PodSpecContainers.startsOnAttach(inputs.pod())) {
+      conditions.add(condition(StartOnAttach.KEY, true, null, null));
+    }
     if (RestartRules.canRestartAll(spec)) {
       conditions.add(allContainersRestarting(phase));
     }

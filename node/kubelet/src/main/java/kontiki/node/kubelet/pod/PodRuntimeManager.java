@@ -33,6 +33,7 @@ import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.OutputFifos;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.topology.Placement;
@@ -224,7 +225,8 @@ record PodRuntimeManager(
                       request.start().target(),
                       () -> supportsRecursiveReadOnly(pod)),
                   built -> {
-                    ContainerConfig config = limits.pin(pod, allocated.addTo(built));
+                    ContainerConfig config =
+                        limits.pin(pod, allocated.addTo(withLauncher(pod, built)));
                     return runtime.createContainer(
                         request.sandbox().id(),
                         ids.map(range -> range.applyTo(config, pod.getSpec(), container))
@@ -246,6 +248,15 @@ record PodRuntimeManager(
     events.normal(pod, name, "Started", "Started container " + name);
     LOG.info("pod={} container={} event=started id={}", Store.key(pod), name, id);
     return id;
+  }
+
+  private ContainerConfig withLauncher(Pod pod, ContainerConfig config) {
+    String first = pod.getSpec().getContainers().getFirst().getName();
+    return PodSpecContainers.startsOnAttach(pod)
+            && config.getMetadata().getName().equals(first)
+            && config.getMetadata().getAttempt() == 0
+        ? OutputFifos.of(paths, pod).applyTo(config, runtime.verboseImageInfo(config.getImage()))
+        : config;
   }
 
   private ContainerDevices prepareDevices(Pod pod, Container container) throws IOException {

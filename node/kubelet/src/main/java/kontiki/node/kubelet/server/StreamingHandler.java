@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,13 +17,17 @@ import java.util.function.Supplier;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AttachRequest;
+import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.ExecRequest;
 import kontiki.node.cri.pb.ExecSyncResponse;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.node.kubelet.runtime.OutputFifos;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.KubeletConfig;
+import kontiki.orchestrator.client.StartOnAttach;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
@@ -43,7 +50,10 @@ public final class StreamingHandler implements AutoCloseable {
   private static final Set<String> NOT_FORWARDED_HEADERS =
       Set.of("authorization", "content-length", "host", "transfer-encoding");
 
+  private static final String PROTOCOL_HEADER = "x-stream-protocol-version";
+
   private final PodWorkers pods;
+  private final PodPaths paths;
   private final CriRuntime runtime;
   private final HttpsClient runtimeClient;
 
@@ -68,8 +78,10 @@ public final class StreamingHandler implements AutoCloseable {
   }
 
   /** Creates the handler. The identity must trust the CA of the runtime's streaming server. */
-  public StreamingHandler(PodWorkers pods, CriRuntime runtime, TlsIdentity identity) {
+  public StreamingHandler(
+      PodWorkers pods, PodPaths paths, CriRuntime runtime, TlsIdentity identity) {
     this.pods = pods;
+    this.paths = paths;
     this.runtime = runtime;
     this.runtimeClient = HttpsClient.createHttp1(identity);
   }
@@ -100,6 +112,10 @@ public final class StreamingHandler implements AutoCloseable {
     StreamOptions streams = StreamOptions.of(exchange);
     Pod pod = pod(path, 4);
     String name = path[path.length - 1];
+    if (exchange.header(PROTOCOL_HEADER).filter(StartOnAttach.PROTOCOL::equals).isPresent()) {
+      startAndSendOutput(exchange, pod, name);
+      return;
+    }
     Container container = PodSpecContainers.named(pod.getSpec(), name);
     AttachRequest request =
         AttachRequest.newBuilder()
@@ -111,6 +127,37 @@ public final class StreamingHandler implements AutoCloseable {
             .setTty(container != null && Boolean.TRUE.equals(container.getTty()))
             .build();
     proxy(exchange, pod, () -> runtime.attach(request));
+  }
+
+  private void startAndSendOutput(HttpExchange exchange, Pod pod, String name)
+      throws IOException, InterruptedException {
+    if (exchange.header("upgrade").isEmpty()
+        || !name.equals(pod.getSpec().getContainers().getFirst().getName())) {
+      throw new KubeletHttpException(
+          400, "only an upgrade request for the first container can start it");
+    }
+    String id = runningContainerId(pod, name);
+    OutputFifos fifos = OutputFifos.of(paths, pod);
+    try {
+      fifos.reserve();
+    } catch (NoSuchFileException | FileAlreadyExistsException notWaiting) {
+      throw new KubeletHttpException(409, "container " + name + " is not waiting for a client");
+    }
+    Headers headers =
+        Headers.of(
+            "connection",
+            "Upgrade",
+            "upgrade",
+            "SPDY/3.1",
+            PROTOCOL_HEADER,
+            StartOnAttach.PROTOCOL);
+    try (OutputStream client = exchange.upgrade(headers).out()) {
+      new OutputFifoStreamer(client).run(fifos, () -> isRunning(id));
+    }
+  }
+
+  private boolean isRunning(String id) {
+    return runtime.containerStatus(id).getState() == ContainerState.CONTAINER_RUNNING;
   }
 
   /** {@code /portForward/NAMESPACE/POD[/UID]}, with {@code ?port=N} for WebSocket. */

@@ -6,7 +6,6 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
@@ -150,21 +149,12 @@ public final class CtlApiConnection implements AutoCloseable {
 
   /** Copies a stream to standard output as it arrives, until either is closed. */
   public void print(String path) throws IOException {
-    var _ = print(path, 0);
-  }
-
-  /** Like {@link #print(String)}, without the first bytes. Returns the length of the body. */
-  public long print(String path, long skipped) throws IOException {
     try (ApiTransport.Answer response = stream(path, "*/*");
         InputStream body = response.body()) {
       byte[] buffer = new byte[16 << 10];
-      long total = 0;
       for (int n = body.read(buffer); n >= 0; n = body.read(buffer)) {
-        int start = Math.clamp(skipped - total, 0, n);
-        write(System.out, Arrays.copyOfRange(buffer, start, n), n - start);
-        total += n;
+        write(System.out, buffer, n);
       }
-      return total;
     }
   }
 

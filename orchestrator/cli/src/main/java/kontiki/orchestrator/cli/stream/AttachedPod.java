@@ -39,13 +39,12 @@ final class AttachedPod {
               .formatted(
                   pod.name(), waiting.string("reason", "Pending"), waiting.string("message", "")));
     }
-    String query = "?container=" + CtlApiConnection.urlEncode(container.string("name", ""));
-    String log = pod.path() + "/log" + query;
-    // The log has what the container writes before the attach request reaches it.
-    boolean attaches = container.bool("stdin") && !hasExited();
-    long printed = attaches ? printEarlierOutput(log) : 0;
-    if (!attaches || !attach(query)) {
-      var _ = session.print(log + "&follow=true", printed);
+    if (container.bool("stdin")) {
+      new ContainerStreams(session, pod, () -> await(STATUS_TIMEOUT, this::hasExited), notices)
+          .connect(!hasExited());
+    } else {
+      String name = CtlApiConnection.urlEncode(container.string("name", ""));
+      session.print(pod.path() + "/log?follow=true&container=" + name);
     }
     if (!pod.string("spec", "restartPolicy").equals("Never")) {
       return 0;
@@ -62,33 +61,6 @@ final class AttachedPod {
               .formatted(pod.namespace(), pod.name(), terminated.string("reason", "Error")));
     }
     return code;
-  }
-
-  /** Returns the number of bytes. A user who may only attach gets the rest. */
-  private long printEarlierOutput(String log) throws IOException {
-    try {
-      return session.print(log, 0);
-    } catch (ApiException failed) {
-      notices.accept("cannot read the output so far: " + failed.getMessage());
-      return 0;
-    }
-  }
-
-  /** Returns whether any output arrived. */
-  private boolean attach(String query) throws IOException, InterruptedException {
-    RemoteCommand remote = new RemoteCommand(true, container.bool("tty"), notices);
-    if (container.bool("tty")) {
-      notices.accept("If you don't see a command prompt, try pressing enter.");
-    }
-    try {
-      remote.run(session, pod.path() + "/attach" + query);
-    } catch (IOException | ApiException failed) {
-      boolean forbidden = failed instanceof ApiException apiError && apiError.isForbidden();
-      if (forbidden || remote.hasPrinted() || !await(STATUS_TIMEOUT, this::hasExited)) {
-        throw failed;
-      }
-    }
-    return remote.hasPrinted();
   }
 
   private boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {

@@ -23,7 +23,6 @@ public final class RemoteCommand {
   private InputStream input = System.in;
   private RemoteProcess.Output output = RemoteCommand::printStandard;
   private volatile @Nullable IOException inputFailure;
-  private boolean printed;
 
   /**
    * @param tty whether to allocate a TTY; requires stdin, and standard input must be a terminal
@@ -42,11 +41,6 @@ public final class RemoteCommand {
     this(input != null, false, _ -> {});
     this.input = input == null ? InputStream.nullInputStream() : input;
     this.output = output;
-  }
-
-  /** Returns whether the process has produced any output. */
-  boolean hasPrinted() {
-    return printed;
   }
 
   /**
@@ -71,20 +65,20 @@ public final class RemoteCommand {
       if (stdin) {
         Thread.ofPlatform().daemon().start(() -> sendInput(process));
       }
-      int code = process.waitFor(this::print);
-      IOException inputError = inputFailure;
-      if (inputError != null) {
-        throw new IOException("cannot read standard input: " + inputError.getMessage(), inputError);
-      }
+      int code = process.waitFor(output);
+      checkInput();
       return code;
     } finally {
       restoreTerminal.run();
     }
   }
 
-  private void print(byte[] content, boolean isStandardError) throws IOException {
-    printed = true;
-    output.write(content, isStandardError);
+  /** Throws if the process got only a part of the input, because the rest could not be read. */
+  void checkInput() throws IOException {
+    IOException inputError = inputFailure;
+    if (inputError != null) {
+      throw new IOException("cannot read standard input: " + inputError.getMessage(), inputError);
+    }
   }
 
   /** Writes a process's output to this process's standard output or standard error. */

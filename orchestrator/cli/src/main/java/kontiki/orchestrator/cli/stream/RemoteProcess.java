@@ -42,12 +42,13 @@ public final class RemoteProcess implements Closeable {
   private final int resizeStream;
 
   /** Stream IDs start at 1, so 0 marks a stream that is not open. */
-  private RemoteProcess(SpdyConnection connection, boolean stdin, boolean tty) throws IOException {
+  private RemoteProcess(SpdyConnection connection, boolean stdin, boolean output, boolean tty)
+      throws IOException {
     this.connection = connection;
     this.statusStream = connection.open("streamtype", "error");
     this.inputStream = stdin ? connection.open("streamtype", "stdin") : 0;
-    this.outputStream = connection.open("streamtype", "stdout");
-    this.errorStream = tty ? 0 : connection.open("streamtype", "stderr");
+    this.outputStream = output ? connection.open("streamtype", "stdout") : 0;
+    this.errorStream = output && !tty ? connection.open("streamtype", "stderr") : 0;
     this.resizeStream = tty ? connection.open("streamtype", "resize") : 0;
   }
 
@@ -58,10 +59,22 @@ public final class RemoteProcess implements Closeable {
    */
   public static RemoteProcess open(
       CtlApiConnection session, String path, boolean stdin, boolean tty) throws IOException {
-    String streams = "&stdin=" + stdin + "&stdout=true&stderr=" + !tty + "&tty=" + tty;
+    return open(session, path, stdin, true, tty);
+  }
+
+  /** Attaches to standard input only. {@link #waitFor} returns when all input is delivered. */
+  static RemoteProcess openInput(CtlApiConnection session, String path) throws IOException {
+    return open(session, path, true, false, false);
+  }
+
+  private static RemoteProcess open(
+      CtlApiConnection session, String path, boolean stdin, boolean output, boolean tty)
+      throws IOException {
+    String streams =
+        "&stdin=%s&stdout=%s&stderr=%s&tty=%s".formatted(stdin, output, output && !tty, tty);
     SpdyConnection connection = session.upgrade(path + streams, "v4.channel.k8s.io");
     try {
-      return new RemoteProcess(connection, stdin, tty);
+      return new RemoteProcess(connection, stdin, output, tty);
     } catch (IOException failed) {
       connection.close();
       throw failed;
@@ -97,7 +110,7 @@ public final class RemoteProcess implements Closeable {
    */
   public int waitFor(Output output) throws IOException {
     ByteArrayOutputStream status = new ByteArrayOutputStream();
-    Set<Integer> open = new HashSet<>(Set.of(statusStream, outputStream, errorStream));
+    Set<Integer> open = new HashSet<>(List.of(statusStream, outputStream, errorStream));
     open.remove(0);
     while (!open.isEmpty()) {
       SpdyConnection.Data data = connection.read();

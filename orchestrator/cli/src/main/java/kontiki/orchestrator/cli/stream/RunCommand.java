@@ -143,6 +143,10 @@ public final class RunCommand extends AbstractCtlCommand {
       write.create(cluster, ResourceDiscovery.PODS, pod);
       return 0;
     }
+    List<JsonObject> containers = pod.ensureObject("spec").objects("containers");
+    if (!containers.isEmpty() && containers.getFirst().bool("stdin")) {
+      ContainerStreams.requestStartOnAttach(pod);
+    }
     try (CtlApiConnection session = cluster.open()) {
       JsonObject created =
           write.create(session, ResourceDiscovery.PODS.path(session.namespace()), pod);
@@ -158,9 +162,7 @@ public final class RunCommand extends AbstractCtlCommand {
         return attached.run(startTimeout);
       } finally {
         attached.delete();
-        if (!quiet) {
-          out().println("pod \"" + ManifestReader.name(created) + "\" deleted");
-        }
+        notice("pod \"" + ManifestReader.name(created) + "\" deleted");
         attached.awaitDeletion();
       }
     }

@@ -36,6 +36,7 @@ record MetadataSetting(
           kontiki.io/authorities kontiki.io/certificates kontiki.io/context kontiki.io/issued-published
           kontiki.io/device-plugin-resources kontiki.io/doctor kontiki.io/metrics-targets
           kontiki.io/published-entries kontiki.io/selinux kontiki.io/upgrade kontiki.io/wireguard
+          kontiki.io/start-on-attach
           backup.kontiki.io/last-good-copy backup.kontiki.io/problem backup.kontiki.io/restoring
           backup.kontiki.io/allowed backup.kontiki.io/copy-of backup.kontiki.io/held-objects
           backup.kontiki.io/restored-object backup.kontiki.io/to-replace kontiki.io/network-policies

@@ -65,12 +65,7 @@ public record ServicePod(ProjectClient client, ProjectObject pod) {
         .orElseGet(JsonObject::new);
   }
 
-  /** Returns the path of a subresource, with a query that names the container. */
-  String path(String subresource) {
-    return fetched().path() + "/" + subresource + "?container=" + pod.service();
-  }
-
-  private CtlFetchedObject fetched() {
+  CtlFetchedObject fetched() {
     return new CtlFetchedObject(ResourceDiscovery.PODS, pod.json());
   }
 
