@@ -79,7 +79,7 @@ public record ContainerStreams(
     }
   }
 
-  private Role printOutput() throws IOException {
+  private Outcome printOutput() throws IOException {
     try (SpdyConnection connection =
         session.upgrade(path("attach") + "&stdout=true&stderr=true", StartOnAttach.PROTOCOL)) {
       for (int open = 2; open > 0; ) {
@@ -92,7 +92,7 @@ public record ContainerStreams(
         open -= data.last() ? 1 : 0;
       }
     }
-    return Role.OUTPUT;
+    return Outcome.OUTPUT_PRINTED;
   }
 
   /** For the kubelets and container runtimes that cannot start a command on attach. */
@@ -107,7 +107,7 @@ public record ContainerStreams(
     List<String> streams = splitsStreams() ? List.of("Stdout", "Stderr") : List.of("All");
     runAll(
         input,
-        streams.stream().<Callable<Role>>map(stream -> () -> printLog(stream, binary)).toList());
+        streams.stream().<Callable<Outcome>>map(stream -> () -> printLog(stream, binary)).toList());
     if (binary.get()) {
       throw new IOException(
           "the output is binary, which the log can damage; use 'exec', or write it to a volume");
@@ -125,7 +125,7 @@ public record ContainerStreams(
     }
   }
 
-  private Role printLog(String stream, AtomicBoolean binary) throws IOException {
+  private Outcome printLog(String stream, AtomicBoolean binary) throws IOException {
     boolean isError = stream.equals("Stderr");
     try (ApiTransport.Answer response =
             session.stream(path("log") + "&follow=true&stream=" + stream, "*/*");
@@ -138,44 +138,55 @@ public record ContainerStreams(
         }
       }
     }
-    return Role.OUTPUT;
+    return Outcome.OUTPUT_PRINTED;
   }
 
-  /** What a finished task has copied. */
-  private enum Role {
-    INPUT,
-    OUTPUT
+  /** How the copying of a stream has ended. */
+  private enum Outcome {
+    INPUT_SENT,
+    INPUT_DISCONNECTED,
+    OUTPUT_PRINTED
   }
 
   /** Returns when the outputs have ended, or when any stream fails. */
-  private void runAll(@Nullable RemoteProcess input, List<Callable<Role>> outputs)
+  private void runAll(@Nullable RemoteProcess input, List<Callable<Outcome>> outputs)
       throws IOException, InterruptedException {
-    var tasks = new ExecutorCompletionService<Role>(Thread::startVirtualThread);
+    var tasks = new ExecutorCompletionService<Outcome>(Thread::startVirtualThread);
     RemoteCommand sender = new RemoteCommand(System.in, (_, _) -> {});
-    for (Callable<Role> output : outputs) {
+    for (Callable<Outcome> output : outputs) {
       var _ = tasks.submit(output);
     }
     if (input != null) {
       var _ = tasks.submit(() -> sendInput(sender, input));
     }
+    boolean disconnected = false;
     try {
       for (int open = outputs.size(); open > 0; ) {
-        open -= tasks.take().get() == Role.OUTPUT ? 1 : 0;
+        Outcome outcome = tasks.take().get();
+        open -= outcome == Outcome.OUTPUT_PRINTED ? 1 : 0;
+        disconnected |= outcome == Outcome.INPUT_DISCONNECTED;
       }
     } catch (ExecutionException e) {
       throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
     }
     sender.checkInput();
+    if (disconnected) {
+      // The command cannot tell this from the end of its input, and may exit with 0.
+      throw new IOException(
+          "lost the connection to pod " + pod.name() + ", so its input may be incomplete");
+    }
   }
 
-  private Role sendInput(RemoteCommand sender, RemoteProcess input)
+  private Outcome sendInput(RemoteCommand sender, RemoteProcess input)
       throws IOException, InterruptedException {
     try {
       sender.run(input);
-    } catch (IOException e) {
+    } catch (RemoteProcess.RuntimeFailureException e) {
       failUnlessExited(e);
+    } catch (IOException e) {
+      return Outcome.INPUT_DISCONNECTED;
     }
-    return Role.INPUT;
+    return Outcome.INPUT_SENT;
   }
 
   private void connectTerminal() throws IOException, InterruptedException {
