@@ -208,7 +208,7 @@ final class ComposeFileReader {
   private List<ComposeNode> parse(Path file) {
     List<ComposeNode> parsed =
         ComposeYamlParser.parse(
-            displayName(file), texts.computeIfAbsent(file, ProjectFiles::readText));
+            displayName(file), texts.computeIfAbsent(file, ProjectFiles::readText), warnings);
     documents += Math.max(1, parsed.size());
     if (documents > MAX_DOCUMENTS) {
       throw new ComposeException(

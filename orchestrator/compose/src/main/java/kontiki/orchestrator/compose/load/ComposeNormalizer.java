@@ -53,7 +53,10 @@ final class ComposeNormalizer {
       case "mode" -> node.withValue(ScalarTypes.fileMode(node));
       case "path" -> absolute(node);
       case "paths" -> ShortSyntax.list(node).map((_, item) -> absolute(item));
-      case "context" -> node.text().matches("([a-z]+://|git@).*") ? node : absolute(node);
+      case "context" ->
+          node.text().matches("([a-z]+://|git@).*")
+              ? node
+              : absolute(node.is("") ? node.withValue(".") : node);
       case "words" -> leaf(ShortSyntax.words(node, warnings), "strings");
       case "test" ->
           leaf(
@@ -62,7 +65,7 @@ final class ComposeNormalizer {
       case "variables" -> ShortSyntax.pairs(node);
       case "pairs" -> ShortSyntax.pairs(node).map((_, value) -> leaf(value, "string"));
       case "hosts" -> ShortSyntax.hosts(node);
-      default -> ScalarTypes.oneOf(node, List.of(type.split("\\|", -1)));
+      default -> node.is("") ? node : ScalarTypes.oneOf(node, List.of(type.split("\\|", -1)));
     };
   }
 

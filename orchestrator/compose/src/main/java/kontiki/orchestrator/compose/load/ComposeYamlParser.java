@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import kontiki.base.files.YamlEscapes;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +36,15 @@ final class ComposeYamlParser {
       Pattern.compile("[-+]?([0-9]{1,6}(\\.[0-9]{0,20})?|\\.[0-9]{1,20})([eE][-+]?[0-9])?");
 
   private final String file;
+  private final Consumer<String> warnings;
   private final Iterator<Event> events;
   private final Map<Anchor, ComposeNode> anchors = new HashMap<>();
   private final SizeLimit keys = new SizeLimit();
   private int values;
   private int line = 1;
 
-  private ComposeYamlParser(String file, String text) {
+  private ComposeYamlParser(String file, String text, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.file = file;
     // With one buffer for the whole text, the reader never splits a surrogate pair.
     LoadSettings settings = LoadSettings.builder().setBufferSize(text.length() + 1).build();
@@ -49,8 +52,8 @@ final class ComposeYamlParser {
   }
 
   /** Returns the documents that are not empty. */
-  static List<ComposeNode> parse(String file, String text) {
-    return new ComposeYamlParser(file, text).documents(text);
+  static List<ComposeNode> parse(String file, String text, Consumer<String> warnings) {
+    return new ComposeYamlParser(file, text, warnings).documents(text);
   }
 
   private List<ComposeNode> documents(String text) {
@@ -126,16 +129,23 @@ final class ComposeYamlParser {
         });
   }
 
-  private static ComposeNode tagged(SourceLocation location, Optional<String> tag) {
+  private ComposeNode tagged(SourceLocation location, Optional<String> tag) {
     return new ComposeNode(
         location,
         null,
         switch (tag.orElse("").replace("tag:yaml.org,2002:", "")) {
           case "!reset" -> ComposeNode.MergeTag.RESET;
           case "!override" -> ComposeNode.MergeTag.OVERRIDE;
-          case "", "str", "int", "float", "bool", "null", "map", "seq" ->
+          case "", "str", "int", "float", "bool", "null", "map", "seq", "timestamp" ->
               ComposeNode.MergeTag.MERGE;
-          default -> throw location.error("unknown YAML tag; quote text that starts with '!'");
+          case "binary" -> throw location.error("!!binary is not supported; write the text itself");
+          default -> {
+            warnings.accept(
+                location.format(
+                    "as in Docker, an unknown YAML tag is dropped; quote text that starts with"
+                        + " '!'"));
+            yield ComposeNode.MergeTag.MERGE;
+          }
         });
   }
 

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.compose.load;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.ListIterator;
 import java.util.Map;
@@ -14,13 +15,16 @@ final class EnvFileParser {
   private static final Pattern OCTAL_ESCAPE = Pattern.compile("\\\\0[0-3][0-7]{2}");
   private static final Pattern BLANK_OR_COMMENT = Pattern.compile("\\h*+(#.*)?", Pattern.DOTALL);
 
+  private static final int MAX_SHARED_LINES = 100;
+
   private final String file;
   private final ListIterator<String> lines;
   private final Interpolator interpolator;
+  private int sharedLines;
 
   EnvFileParser(String file, String text, Interpolator interpolator) {
     this.file = file;
-    this.lines = text.lines().toList().listIterator();
+    this.lines = new ArrayList<>(text.lines().toList()).listIterator();
     this.interpolator = interpolator;
   }
 
@@ -88,8 +92,16 @@ final class EnvFileParser {
         result.append(line.charAt(position++));
       }
     }
-    if (!BLANK_OR_COMMENT.matcher(line.substring(position + 1)).matches()) {
-      throw location.error("text follows the closing quote; escape a quote with a backslash");
+    String rest = line.substring(position + 1);
+    if (!BLANK_OR_COMMENT.matcher(rest).matches()) {
+      if (!rest.contains("=")
+          || !ASSIGNMENT.matcher(rest).matches()
+          || ++sharedLines > MAX_SHARED_LINES) {
+        throw location.error("text follows the closing quote; escape a quote with a backslash");
+      }
+      // Another assignment can follow on the same line.
+      lines.previous();
+      lines.set(rest);
     }
     return quote == '"' ? result.toString() : result.toString().replace("$", "$$");
   }

@@ -42,6 +42,7 @@ public record PortRange(long first, long last) {
         expanded.add(
             port.filter((_, value) -> !value.is(""))
                 .withDefault("protocol", "tcp")
+                .update("protocol", name -> name.withValue(name.text().toLowerCase(Locale.ROOT)))
                 .withDefault("mode", "ingress"));
       }
       if (expanded.size() > MAX_PORTS) {
@@ -66,7 +67,7 @@ public record PortRange(long first, long last) {
     }
     ComposeNode port =
         item.with("host_ip", Objects.toString(parts.group(1), "").replaceAll("^\\[(.+)]$", "$1"))
-            .with("protocol", Objects.toString(parts.group(4), "").toLowerCase(Locale.ROOT));
+            .with("protocol", Objects.toString(parts.group(4), ""));
     return LongStream.rangeClosed(0, extent)
         .mapToObj(i ->
             port.with("target", targets.first + i)

@@ -58,7 +58,13 @@ public final class ProjectLoader {
             path.toString().equals("-")
                 ? ProjectFiles.STANDARD_INPUT
                 : workingDirectory.resolve(path).normalize();
-    List<Path> envFiles = options.envFiles().stream().map(absolute).toList();
+    List<Path> envFiles =
+        (options.envFiles().isEmpty()
+                ? split(environment.getOrDefault("COMPOSE_ENV_FILES", ""), ",").stream()
+                    .map(Path::of)
+                : options.envFiles().stream())
+            .map(absolute)
+            .toList();
     Path start = options.directory().map(absolute).orElse(workingDirectory);
     List<Path> named = options.files();
     Map<String, String> outer = environment;

@@ -12,6 +12,9 @@ public final class ScalarTypes {
   private static final Pattern BYTES =
       Pattern.compile("(?i)([0-9]{1,18}(?:\\.[0-9]{1,9})?) ?(?:([kmgtp])i?)?b?");
 
+  private static final Pattern DAYS_OR_WEEKS =
+      Pattern.compile("(?<![0-9.])([0-9]{1,9}(?:\\.[0-9]{1,9})?)([dw])");
+
   private ScalarTypes() {}
 
   static boolean bool(ComposeNode node) {
@@ -52,7 +55,15 @@ public final class ScalarTypes {
   }
 
   static String duration(ComposeNode node) {
-    Long nanos = GoDuration.parse(node.text());
+    String inHours =
+        DAYS_OR_WEEKS
+            .matcher(node.text())
+            .replaceAll(part ->
+                new BigDecimal(part.group(1))
+                        .multiply(BigDecimal.valueOf(part.group(2).equals("d") ? 24 : 7 * 24))
+                        .toPlainString()
+                    + "h");
+    Long nanos = GoDuration.parse(inHours);
     if (nanos == null || nanos < 0) {
       throw node.error("expected a duration such as 30s or 1m30s");
     }

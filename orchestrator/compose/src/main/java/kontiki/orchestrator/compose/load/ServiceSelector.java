@@ -54,8 +54,8 @@ final class ServiceSelector {
 
   private ComposeNode select(List<String> names) {
     Set<String> defined = services.entries().keySet();
-    if (defined.isEmpty() || defined.size() > MAX_SERVICES) {
-      throw services.error("a project must have from 1 to " + MAX_SERVICES + " services");
+    if (defined.size() > MAX_SERVICES) {
+      throw services.error("a project can have at most " + MAX_SERVICES + " services");
     }
     for (String name : names) {
       checkDefined(services, name);

@@ -16,6 +16,9 @@ final class SecurityTranslator {
       Map.of(
           "net.ipv4.ip_unprivileged_port_start", "0", "net.ipv4.ping_group_range", "0 2147483647");
 
+  /** Files often raise the default of Linux before 5.4, which was 128. */
+  private static final int DEFAULT_SOMAXCONN = 4096;
+
   private SecurityTranslator() {}
 
   static void translate(ServiceContext service, JsonObject pod, JsonObject container) {
@@ -55,6 +58,12 @@ final class SecurityTranslator {
         .get("sysctls")
         .entries()
         .forEach((name, value) -> {
+          if (name.equals("net.core.somaxconn")
+              && value.text().matches("[0-9]{1,9}")
+              && Long.parseLong(value.text()) <= DEFAULT_SOMAXCONN) {
+            service.diagnostics().ignore(value, "the kernel's default is " + DEFAULT_SOMAXCONN);
+            return;
+          }
           podContext.ensureList("sysctls").add(JsonObject.of("name", name, "value", value.text()));
           if (!SafeSysctls.NAMES.contains(name)) {
             service

@@ -45,7 +45,8 @@ class ComposeFuzzTest {
       ComposeNormalizer normalizer = new ComposeNormalizer(DIRECTORY, "/home", _ -> {});
       Interpolator interpolator = new Interpolator(_ -> {});
       ComposeNode model = ComposeNode.at(new SourceLocation("input", 1, ""));
-      for (ComposeNode document : ComposeYamlParser.parse("input", new String(input, UTF_8))) {
+      for (ComposeNode document :
+          ComposeYamlParser.parse("input", new String(input, UTF_8), _ -> {})) {
         model =
             ComposeMerger.merge(
                 model,
