@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import kontiki.base.cli.UnsupportedArguments;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
 
 /** Base class of the subcommands of {@code kontiki compose}. */
 @Command(mixinStandardHelpOptions = true)
-abstract class AbstractComposeCommand implements Callable<Integer> {
+abstract class AbstractComposeCommand implements Callable<Integer>, UnsupportedArguments {
   @Spec CommandSpec spec = CommandSpec.create();
   @ParentCommand private ComposeCommand parent = new ComposeCommand();
   private final Set<String> warnings = new HashSet<>();
@@ -49,6 +50,11 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
 
   final ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
+  }
+
+  @Override
+  public final Optional<String> explainUnsupported(String argument) {
+    return DockerOnlyArguments.explain(spec.name(), argument);
   }
 
   /** Prints each warning only once. */
@@ -116,7 +122,10 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
   final List<ServicePlan> translate(
       ComposeProject project, ProjectTranslator.Options options, TranslationOptions flags) {
     if (project.services().isEmpty()) {
-      throw new ComposeException("every service has a profile; enable one with --profile");
+      throw new ComposeException(
+          project.allServices().entries().isEmpty()
+              ? "the files have no services"
+              : "every service has a profile; enable one with --profile");
     }
     Diagnostics diagnostics = new Diagnostics();
     List<ServicePlan> plans = ProjectTranslator.translate(project, options, diagnostics);

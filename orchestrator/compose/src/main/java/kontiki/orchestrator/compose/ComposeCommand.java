@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import kontiki.base.cli.UnsupportedArguments;
 import kontiki.orchestrator.compose.load.ProjectLoader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,11 +33,13 @@ import picocli.CommandLine.Spec;
       ComposeLifecycleCommand.Start.class,
       ComposeLifecycleCommand.Stop.class,
       ComposeLifecycleCommand.Restart.class,
+      ComposeRmCommand.class,
       ComposePullCommand.class,
       ComposeBuildCommand.class,
       ComposeCpCommand.class,
       ComposePortCommand.class,
       ComposeTopCommand.class,
+      ComposeVersionCommand.class,
       ComposeConfigCommand.class,
       ComposeConvertCommand.class
     },
@@ -47,7 +50,7 @@ import picocli.CommandLine.Spec;
       "  kontiki compose -f stack.yaml -p shop up",
       "  kontiki compose --profile debug convert"
     })
-public final class ComposeCommand implements Runnable {
+public final class ComposeCommand implements Runnable, UnsupportedArguments {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -82,9 +85,29 @@ public final class ComposeCommand implements Runnable {
       description = "Enable a profile; can be repeated.")
   private List<String> profiles = new ArrayList<>();
 
+  @Option(
+      names = "--no-ansi",
+      description = "Print no control characters. This is always the case.")
+  boolean noAnsi;
+
+  @Option(
+      names = {"--ansi", "--progress"},
+      paramLabel = "MODE",
+      description = "auto, never or plain. Progress is always plain text.")
+  void progress(String[] modes) {
+    if (modes.length > 0 && !modes[modes.length - 1].matches("auto|never|plain")) {
+      spec.commandLine().getErr().println("Warning: progress is always printed as plain text");
+    }
+  }
+
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  @Override
+  public Optional<String> explainUnsupported(String argument) {
+    return DockerOnlyArguments.explain(spec.name(), argument);
   }
 
   ProjectLoader loader(Consumer<String> warnings) {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.compose;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,12 +12,15 @@ import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.ProjectClient;
 import kontiki.orchestrator.compose.run.ProjectRemover;
+import kontiki.orchestrator.compose.run.ServiceStopper;
 import kontiki.orchestrator.compose.run.SharedNetworks;
 import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.VolumeGroups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code kontiki compose down}: deletes a project's services. */
 @Command(
@@ -49,8 +53,31 @@ final class ComposeDownCommand extends AbstractComposeCommand {
           "Also delete services that are no longer in the files, and the containers of 'run'.")
   private boolean removeOrphans;
 
+  @Mixin private final GracePeriodOption grace = new GracePeriodOption();
+
+  @Option(
+      names = "--rmi",
+      paramLabel = "local|all",
+      description = "Only warns: each kubelet deletes unused images when its disk fills up.")
+  void removeImages(String type) {
+    if (!type.matches("local|all")) {
+      throw usageError("--rmi must be local or all");
+    }
+    warn("--rmi deletes no images; each kubelet deletes unused ones when its disk fills up");
+  }
+
+  @Parameters(
+      paramLabel = "SERVICE",
+      description = "Only these services, and those that depend on them.")
+  private List<String> named = List.of();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!named.isEmpty() && (volumes || removeOrphans)) {
+      throw usageError(
+          "--volumes and --remove-orphans apply to the whole project; name no service");
+    }
+    List<String> names = checkServices(named);
     Optional<ComposeProject> files = loadIfFiles();
     try (ProjectClient client =
         connect(kubeconfig, files.map(ComposeProject::name).orElseGet(this::projectName))) {
@@ -65,6 +92,20 @@ final class ComposeDownCommand extends AbstractComposeCommand {
           new TreeSet<>(files.map(ComposeDownCommand::enabledServices).orElse(services));
       if (removeOrphans) {
         selected.addAll(orphans);
+      }
+      if (!names.isEmpty()) {
+        selected.clear();
+        selected.addAll(files.map(this::withDependents).orElse(names));
+        selected.retainAll(services);
+        services.retainAll(selected);
+      }
+      if (grace.seconds().isPresent()) {
+        List<ProjectObject> workloads =
+            client.workloads().values().stream()
+                .filter(one -> selected.contains(one.name()))
+                .toList();
+        workloads.forEach(workload -> grace.warnIfLonger(workload, this::warn));
+        new ServiceStopper(client).stop(workloads, grace.seconds(), remover);
       }
       remover.removeImageChecks();
       remover.removeServices(selected);
@@ -86,7 +127,7 @@ final class ComposeDownCommand extends AbstractComposeCommand {
                 .map(project -> new VolumeGroups(project).ofEnabledServices())
                 .orElseGet(() -> Set.copyOf(remover.volumes())));
       }
-      for (String name : remover.volumes()) {
+      for (String name : names.isEmpty() ? remover.volumes() : List.<String>of()) {
         out()
             .println(
                 "The volume "
@@ -99,6 +140,21 @@ final class ComposeDownCommand extends AbstractComposeCommand {
       }
       return 0;
     }
+  }
+
+  private List<String> withDependents(ComposeProject project) {
+    List<String> found = new ArrayList<>(named);
+    for (int i = 0; i < found.size(); i++) {
+      String dependency = found.get(i);
+      project
+          .services()
+          .forEach((name, service) -> {
+            if (service.get("depends_on", dependency).isSet() && !found.contains(name)) {
+              found.add(name);
+            }
+          });
+    }
+    return found.stream().map(ObjectNames::dnsLabel).toList();
   }
 
   private static Set<String> enabledServices(ComposeProject project) {

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.cli.KubeconfigOptions;
@@ -68,19 +67,7 @@ abstract class ComposeLifecycleCommand extends AbstractComposeCommand {
       description = "Stop services, each before its dependencies. Files outside volumes are lost.",
       footer = {"", "Example:", "  kontiki compose stop -t 5 worker"})
   static class Stop extends ComposeLifecycleCommand {
-    private OptionalInt graceSeconds = OptionalInt.empty();
-
-    @Option(
-        names = {"-t", "--timeout"},
-        paramLabel = "SECONDS",
-        description =
-            "Kill containers after this time, if it is shorter than their stop_grace_period.")
-    void grace(int seconds) {
-      if (seconds < 0) {
-        throw usageError("--timeout must be at least 0");
-      }
-      graceSeconds = OptionalInt.of(seconds);
-    }
+    @Mixin private final GracePeriodOption grace = new GracePeriodOption();
 
     @Override
     ComposeProject select() {
@@ -91,15 +78,7 @@ abstract class ComposeLifecycleCommand extends AbstractComposeCommand {
     int run(ProjectClient client, List<ServicePlan> plans) throws InterruptedException {
       ProjectRemover remover =
           new ProjectRemover(client, InstantSource.system(), timeout.duration(), err());
-      for (ServicePlan plan : plans) {
-        long limit =
-            plan.workload().number("spec", "template", "spec", "terminationGracePeriodSeconds");
-        if (graceSeconds.orElse(0) > limit) {
-          warn(
-              "%s is killed after %d seconds; for more, set stop_grace_period and run 'up'"
-                  .formatted(plan.name(), limit));
-        }
-      }
+      plans.forEach(plan -> grace.warnIfLonger(plan.workload(), this::warn));
       List<ServicePlan> left = new ArrayList<>(plans);
       while (!left.isEmpty()) {
         Set<String> needed =
@@ -110,7 +89,7 @@ abstract class ComposeLifecycleCommand extends AbstractComposeCommand {
         List<ServicePlan> next =
             left.stream().filter(plan -> !needed.contains(plan.name())).toList();
         new ServiceStopper(client)
-            .stop(next.stream().map(ServicePlan::workload).toList(), graceSeconds, remover);
+            .stop(next.stream().map(ServicePlan::workload).toList(), grace.seconds(), remover);
         next.forEach(plan -> err().println(plan.name() + ": stopped"));
         left.removeAll(next);
       }

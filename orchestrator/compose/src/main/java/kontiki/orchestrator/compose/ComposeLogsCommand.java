@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "  kontiki compose logs -f --tail 20 web db"
     })
 final class ComposeLogsCommand extends AbstractComposeCommand {
-  // All options are passed on by name.
+  // The options are passed on by name.
   @Mixin final KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
   @Option(
@@ -41,14 +41,23 @@ final class ComposeLogsCommand extends AbstractComposeCommand {
   @Option(
       names = {"-n", "--tail"},
       paramLabel = "N",
-      description = "Only the last N lines of all pods together.")
-  int tailLines;
+      description = "Only the last N lines of all pods together, or 'all' (default).")
+  String tailLines = "all";
 
   @Option(
       names = "--since",
-      paramLabel = "DURATION",
-      description = "Only lines newer than this, for example 5m.")
+      paramLabel = "TIME",
+      description = "Only lines after this RFC 3339 time, or newer than a duration such as 5m.")
   @Nullable String since;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "Only lines before this RFC 3339 time, or older than a duration such as 5m.")
+  @Nullable String until;
+
+  @Option(names = "--no-log-prefix", description = "Do not start each line with its pod.")
+  boolean noPrefix;
 
   @Option(names = "--no-color", description = "Add no colors. This is always the case.")
   boolean noColor;
@@ -66,8 +75,9 @@ final class ComposeLogsCommand extends AbstractComposeCommand {
                 "--namespace=" + ObjectNames.namespace(project),
                 "--selector=" + ObjectNames.selector(project, services)));
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-      if (!option.inherited() && !option.longestName().equals("--no-color")) {
-        arguments.add(option.longestName() + "=" + option.<Object>getValue());
+      if (!option.inherited()) {
+        arguments.addAll(
+            translate(option.longestName(), String.valueOf(option.<Object>getValue())));
       }
     }
     LogsCommand logs = new LogsCommand();
@@ -77,5 +87,15 @@ final class ComposeLogsCommand extends AbstractComposeCommand {
         .setErr(err())
         .parseArgs(arguments.toArray(String[]::new));
     return logs.call();
+  }
+
+  private static List<String> translate(String option, String value) {
+    return switch (option) {
+      case "--no-color" -> List.of();
+      case "--no-log-prefix" -> List.of("--prefix=false");
+      case "--tail" -> value.equals("all") ? List.of() : List.of("--tail=" + value);
+      case "--since" -> List.of((value.contains(":") ? "--since-time=" : "--since=") + value);
+      default -> List.of(option + "=" + value);
+    };
   }
 }

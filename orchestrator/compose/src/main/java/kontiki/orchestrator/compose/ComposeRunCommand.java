@@ -62,6 +62,11 @@ final class ComposeRunCommand extends AbstractComposeCommand {
   @Option(names = "--rm", description = "Delete the container when it exits.")
   private boolean remove;
 
+  @Option(
+      names = "--quiet-pull",
+      description = "Print no progress of layers. This is always the case.")
+  boolean quietPull;
+
   @Option(names = "--no-deps", description = "Do not start the service's dependencies.")
   private boolean noDependencies;
 

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.compose.load.ComposeException;
@@ -56,6 +57,12 @@ final class ComposeUpCommand extends AbstractComposeCommand {
   boolean[] detach = {};
 
   @Option(
+      names = {"--quiet-pull", "--no-color", "-y", "--yes"},
+      description =
+          "Print no progress of layers and no colors, and ask nothing. This is always the case.")
+  boolean[] unattended = {};
+
+  @Option(
       names = "--build",
       negatable = true,
       defaultValue = "true",
@@ -71,6 +78,9 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       paramLabel = "SERVICE=N",
       description = "Run N replicas of a service, until the next 'up'; can be repeated.")
   private Map<String, Integer> scales = Map.of();
+
+  /** The override that --pull adds to each service. */
+  private List<JsonObject> pullPolicy = List.of();
 
   @Option(
       names = "--remove-orphans",
@@ -89,19 +99,20 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       names = "--pull",
       paramLabel = "POLICY",
       description =
-          "'always' pulls the images first, and replaces the pods whose image has changed (default:"
-              + " policy, which follows pull_policy).")
+          "'always' pulls the images first, and replaces the pods whose image has changed."
+              + " 'missing' and 'never' replace pull_policy (default: policy, which follows it).")
   void pull(String policy) {
-    if (!policy.matches("always|policy")) {
-      throw usageError(
-          "--pull must be always or policy; for other values, set pull_policy in the file");
+    if (!policy.matches("always|missing|never|policy")) {
+      throw usageError("--pull must be always, missing, never or policy");
     }
+    pullPolicy =
+        policy.matches("missing|never") ? List.of(JsonObject.of("pull_policy", policy)) : List.of();
     pullAll = policy.equals("always");
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ComposeProject project = loader().load(services, !noDependencies, this::scale);
+    ComposeProject project = loader().load(services, !noDependencies, this::overrides);
     for (String service : scales.keySet()) {
       if (!project.services().containsKey(service)) {
         throw new ComposeException("--scale: no such service among the selected ones: " + service);
@@ -165,6 +176,10 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       throw usageError("--scale needs a number of at least 0, and a service that is not global");
     }
     return List.of(JsonObject.of("deploy", JsonObject.of("replicas", replicas)));
+  }
+
+  private List<JsonObject> overrides(String name, ComposeNode service) {
+    return Stream.concat(pullPolicy.stream(), scale(name, service).stream()).toList();
   }
 
   private void printAddresses(ProjectClient client, List<ServicePlan> plans) {

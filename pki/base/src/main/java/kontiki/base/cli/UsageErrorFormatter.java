@@ -51,6 +51,13 @@ public final class UsageErrorFormatter {
   private static String unmatched(UnmatchedArgumentException failure) {
     CommandSpec command = failure.getCommandLine().getCommandSpec();
     String word = failure.getUnmatched().getFirst();
+    Optional<String> unsupported =
+        command.userObject() instanceof UnsupportedArguments known
+            ? known.explainUnsupported(word.replaceFirst("=.*", ""))
+            : Optional.empty();
+    if (unsupported.isPresent()) {
+      return unsupported.get();
+    }
     if (failure.isUnknownOption()) {
       return "unknown option '" + word.replaceFirst("=.*", "") + "'";
     }
