@@ -19,6 +19,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import kontiki.base.process.RetryingExecutor;
 
 /**
  * Creates gRPC channels and servers on Unix sockets. They share one event loop thread. Thread-safe.
@@ -52,6 +53,8 @@ public final class UnixSockets implements AutoCloseable {
     return NettyChannelBuilder.forAddress(address(socket))
         .channelType(EpollDomainSocketChannel.class, DomainSocketAddress.class)
         .eventLoopGroup(loop)
+        .executor(RetryingExecutor.SHARED)
+        .offloadExecutor(RetryingExecutor.SHARED)
         // gRPC's own pool of buffers would take up to 8 MB more.
         .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
         .usePlaintext()

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.process.RetryingExecutor;
 import kontiki.pki.transport.internal.grpc.EndpointListResolverProvider;
 
 /**
@@ -54,8 +55,7 @@ public final class GrpcChannels {
           ReloadingSslContext.forClient(identity, List.of(ApplicationProtocolNames.HTTP_2)));
     }
     ManagedChannel channel =
-        builder
-            .eventLoopGroup(EventLoops.group())
+        withSharedThreads(builder)
             .channelFactory(GrpcChannels::newTcpChannel, InetSocketAddress.class)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
             // gRPC's own pool of buffers would take up to 8 MB more.
@@ -67,6 +67,15 @@ public final class GrpcChannels {
             .build();
     limitBackoff(channel, endpoints.size() > 1);
     return channel;
+  }
+
+  /** A channel never recovers from a thread that could not start, so it must not depend on one. */
+  private static NettyChannelBuilder withSharedThreads(NettyChannelBuilder builder) {
+    EventLoops.group().forEach(loop -> loop.execute(() -> {})); // starts the loop's thread
+    return builder
+        .eventLoopGroup(EventLoops.group())
+        .executor(RetryingExecutor.SHARED)
+        .offloadExecutor(RetryingExecutor.SHARED);
   }
 
   private static Channel newTcpChannel() {
@@ -81,9 +90,8 @@ public final class GrpcChannels {
    */
   public static ManagedChannel local(Path socket) {
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
+        withSharedThreads(NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile())))
             .usePlaintext()
-            .eventLoopGroup(EventLoops.group())
             .channelType(EventLoops.unixClientChannel(), DomainSocketAddress.class)
             // Otherwise the {@code :authority} header is the socket's path, which servers reject.
             .overrideAuthority("localhost")
