@@ -2,6 +2,8 @@ package kontiki.orchestrator.controllers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
 import java.io.ByteArrayInputStream;
@@ -91,6 +93,7 @@ class CsrSigningSimulationTest {
             .withSignerName(signer)
             .withRequest(request(subject))
             .withUsages(usages)
+            .withUsername("system:bootstrap:abcdef")
             .withExpirationSeconds(3600)
             .endSpec()
             .build());
@@ -139,6 +142,31 @@ class CsrSigningSimulationTest {
     assertThat(requests.find("r")).isPresent();
     simulation.clock.advance(Duration.ofMinutes(11));
     simulation.settle(() -> requests.find("r").isEmpty());
+  }
+
+  /** A reinstalled worker joins again under its name. */
+  @ParameterizedTest
+  @CsvSource({"rack, true", "node-role.kubernetes.io/control-plane, false"})
+  void tokenGetsTheNameOfAWorkerThatIsDownButNotOfAControlPlane(String label, boolean isApproved)
+      throws Exception {
+    simulation
+        .client
+        .resource(Node.class)
+        .create(
+            new NodeBuilder()
+                .withNewMetadata()
+                .withName("a")
+                .addToLabels(label, "")
+                .endMetadata()
+                .build());
+    simulation.settle(() -> true);
+    simulation.api.permit("system:bootstrap:abcdef");
+    createCsr(
+        CLIENT + "-kubelet",
+        "O=system:nodes,CN=system:node:a",
+        List.of("digital signature", "client auth"));
+    simulation.settle(() -> true);
+    assertThat(!certificate().isEmpty()).isEqualTo(isApproved);
   }
 
   @Test

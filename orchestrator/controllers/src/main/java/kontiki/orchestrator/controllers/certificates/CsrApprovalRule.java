@@ -17,7 +17,10 @@ import kontiki.pki.ca.CertificateRequest.NameKind;
 enum CsrApprovalRule {
   /** A node renews its own client certificate. */
   RENEWAL("selfnodeclient", "Auto approving self kubelet client certificate"),
-  /** A client requests a certificate for a node that is not registered or not ready. */
+  /**
+   * A client requests a certificate for a node that is not registered, or a worker that is not
+   * ready.
+   */
   NEW_NODE("nodeclient", "Auto approving kubelet client certificate"),
   /** A node requests a serving certificate for its own name and for IPs that no other node has. */
   SERVING("selfnodeserver", "Auto approving kubelet serving certificate"),
@@ -49,9 +52,9 @@ enum CsrApprovalRule {
   /**
    * The properties of a Node that approval depends on.
    *
-   * @param isReady whether the node is ready, in which case no other client may claim its identity
+   * @param isReserved whether no other client may claim its identity
    */
-  record KnownNode(String user, boolean isReady, List<String> addresses) {}
+  record KnownNode(String user, boolean isReserved, List<String> addresses) {}
 
   /**
    * Returns the rules that match a CSR that has passed its signer's validation.
@@ -71,7 +74,7 @@ enum CsrApprovalRule {
         if (isSelfRequest) {
           rules.add(RENEWAL);
         }
-        if (nodes.stream().noneMatch(node -> node.isReady() && node.user().equals(subject))) {
+        if (nodes.stream().noneMatch(node -> node.isReserved() && node.user().equals(subject))) {
           rules.add(NEW_NODE);
         }
       }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
@@ -36,6 +37,8 @@ public final class CsrApprovingController extends Controller {
    * go away.
    */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
+  private static final String CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 
   private final Resource<CertificateSigningRequest> requests =
       client.resource(CertificateSigningRequest.class);
@@ -83,7 +86,8 @@ public final class CsrApprovingController extends Controller {
     NodeStatus status = node.getStatus();
     return new KnownNode(
         CsrSigner.NODE_PREFIX + node.getMetadata().getName(),
-        NodeHealth.isReady(node),
+        // A control plane issues its own certificates. Its name opens the backup of its settings.
+        NodeHealth.isReady(node) || LabelSelectors.labels(node).containsKey(CONTROL_PLANE_LABEL),
         status == null
             ? List.of()
             : status.getAddresses().stream().map(NodeAddress::getAddress).toList());
