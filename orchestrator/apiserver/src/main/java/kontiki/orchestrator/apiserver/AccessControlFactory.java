@@ -12,7 +12,7 @@ import kontiki.orchestrator.apiserver.authorization.NodeAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.NodeObjectGraph;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer.Chain;
-import kontiki.orchestrator.apiserver.authorization.RouteSecretAuthorizer;
+import kontiki.orchestrator.apiserver.authorization.RouteReferenceAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -69,7 +69,7 @@ record AccessControlFactory(
                 Authorizer.union(
                     List.of(
                         rbac,
-                        new RouteSecretAuthorizer(
+                        new RouteReferenceAuthorizer(
                             rbac,
                             (resource, namespace) ->
                                 registry.get().cachedObjects(resource, namespace))));

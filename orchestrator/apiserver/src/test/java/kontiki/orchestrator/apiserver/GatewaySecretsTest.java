@@ -5,19 +5,22 @@ import static kontiki.orchestrator.apiserver.TenantFixture.secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The gateway can read only the Secrets that Ingresses and Gateways refer to. */
+/** The gateway can read only the Secrets and ConfigMaps that its routes need. */
 class GatewaySecretsTest {
   private static final String NETWORKING = "/apis/networking.k8s.io/v1";
   private static final String GATEWAY_API = "/apis/gateway.networking.k8s.io/v1/namespaces/";
@@ -35,6 +38,9 @@ class GatewaySecretsTest {
     server = TestApiServer.start(directory, EtcdProcess.createPki(directory), STORAGE);
     admin = new TestClient(server);
     gateway = admin.as("kontiki:gateway");
+    define("Gateway", "gateways");
+    define("ReferenceGrant", "referencegrants");
+    define("BackendTLSPolicy", "backendtlspolicies");
   }
 
   @AfterAll
@@ -127,8 +133,7 @@ class GatewaySecretsTest {
     assertThat(readable("mail")).containsExactly("a");
   }
 
-  private static void define(String kind) throws Exception {
-    String plural = kind.toLowerCase(Locale.ROOT) + "s";
+  private static void define(String kind, String plural) throws Exception {
     String crd =
         """
         {'metadata':{'name':'%1$s.gateway.networking.k8s.io','annotations':{'api-approved.kubernetes.io':'unapproved'}},
@@ -147,8 +152,6 @@ class GatewaySecretsTest {
   void aGatewayOfAnotherNamespaceNeedsAReferenceGrant() throws Exception {
     namespace("edge");
     namespace("certs");
-    define("Gateway");
-    define("ReferenceGrant");
     String object =
         "{'apiVersion':'gateway.networking.k8s.io/v1','kind':'%s','metadata':{'name':'%s'},'spec':{%s}}";
     String references =
@@ -181,10 +184,80 @@ class GatewaySecretsTest {
     assertThat(readable("certs")).containsExactly("c", "d");
   }
 
+  private static void create(String namespace, String plural, String kind, String spec)
+      throws Exception {
+    admin
+        .post(
+            GATEWAY_API + namespace + "/" + plural,
+            "{'apiVersion':'gateway.networking.k8s.io/v1','kind':'%s','metadata':{'generateName':'a'},'spec':{%s}}"
+                .formatted(kind, spec))
+        .ok();
+  }
+
+  /** The ConfigMaps do not exist, so a request that is allowed gets 404. */
+  private static List<String> readableConfigMaps(String namespace) throws Exception {
+    admin.awaitCaches();
+    List<String> readable = new ArrayList<>();
+    for (String name : NAMES) {
+      if (gateway.get("/api/v1/namespaces/" + namespace + "/configmaps/" + name).code() != 403) {
+        readable.add(name);
+      }
+    }
+    return readable;
+  }
+
+  @Test
+  void readsOnlyTheConfigMapsWithTheCasOfGatewaysAndPolicies() throws Exception {
+    namespace("front");
+    namespace("cas");
+    assertThat(readableConfigMaps("front")).isEmpty();
+    String validation = "'validation':{'caCertificateRefs':[{'kind':'ConfigMap','name':%s}]}";
+    create(
+        "front",
+        "gateways",
+        "Gateway",
+        "'tls':{'frontend':{'default':{%s},'perPort':[{'tls':{%s}},{'tls':{%s}}]}},'listeners':[{'tls':{'certificateRefs':[{'name':'e'}]}}]"
+            .formatted(
+                validation.formatted("'a'"),
+                validation.formatted("'b'"),
+                validation.formatted("'d','namespace':'cas'")));
+    create("front", "backendtlspolicies", "BackendTLSPolicy", validation.formatted("'c'"));
+    assertThat(readableConfigMaps("front")).containsExactly("a", "b", "c");
+    assertThat(readable("front")).containsExactly("e");
+
+    String grant =
+        "'from':[{'group':'gateway.networking.k8s.io','kind':'Gateway','namespace':'front'}],'to':[{'group':'','kind':'%s'}]";
+    create("cas", "referencegrants", "ReferenceGrant", grant.formatted("Secret"));
+    assertThat(readableConfigMaps("cas")).isEmpty();
+    create("cas", "referencegrants", "ReferenceGrant", grant.formatted("ConfigMap"));
+    assertThat(readableConfigMaps("cas")).containsExactly("d");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          app.kubernetes.io/name in (ingress-nginx,rke2-ingress-nginx) | 200
+          app.kubernetes.io/name in (ingress-nginx,shop)               | 403
+          app.kubernetes.io/name notin (ingress-nginx)                 | 403
+          app.kubernetes.io/name                                       | 403
+          app=ingress-nginx                                            | 403
+          ''                                                           | 403
+          """)
+  void listsOnlyTheConfigMapsOfIngressNginx(String selector, int code) throws Exception {
+    String query = "?labelSelector=" + URLEncoder.encode(selector, StandardCharsets.UTF_8);
+    assertThat(gateway.get("/api/v1/configmaps" + query).code()).isEqualTo(code);
+    gateway.get("/api/v1/secrets" + query).rejected(403);
+    gateway.get("/api/v1/namespaces/default/configmaps/a" + query).rejected(403);
+    admin.as("other").get("/api/v1/configmaps" + query).rejected(403);
+  }
+
   @Test
   void anUpgradeTakesAwayTheRuleOfRelease110() throws Exception {
     String rules =
         "{'rules':[{'verbs':['list','watch'],'apiGroups':[''],'resources':['namespaces','secrets']},"
+            + "{'verbs':['get'],'apiGroups':[''],'resources':['configmaps']},"
             + "{'verbs':['get'],'apiGroups':[''],'resources':['pods']}]}";
     admin.patch(RBAC + "/clusterroles/kontiki:gateway", "merge-patch", rules).ok();
     admin.awaitCaches();
@@ -194,6 +267,7 @@ class GatewaySecretsTest {
     admin.awaitCaches();
 
     gateway.get("/api/v1/secrets").rejected(403);
+    assertThat(readableConfigMaps("default")).isEmpty();
     gateway.get("/api/v1/namespaces").ok();
     gateway.get("/api/v1/namespaces/default/pods/added-by-the-administrator").rejected(404);
   }

@@ -28,7 +28,7 @@ public record NginxConfigMaps(Function<String, Optional<List<ConfigMap>>> inName
   private static final String RELEASE_NAMESPACE = "meta.helm.sh/release-namespace";
   private static final List<String> CHARTS = List.of("ingress-nginx", "rke2-ingress-nginx");
 
-  /** Selects the ConfigMaps of ingress-nginx. */
+  /** Selects the ConfigMaps of ingress-nginx. The API server lets the gateway list no others. */
   public static final ListOptions SELECTOR =
       ListOptions.labels("%s in (%s)".formatted(NAME, String.join(",", CHARTS)));
 

@@ -4,12 +4,12 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
-import kontiki.orchestrator.apiserver.authorization.RouteSecretAuthorizer;
+import kontiki.orchestrator.apiserver.authorization.RouteReferenceAuthorizer;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 
 /**
  * The gateway may create an IngressClass, and a write of an Ingress's status can change its
- * annotations. This keeps it from naming a Secret in either, which {@link RouteSecretAuthorizer}
+ * annotations. This keeps it from naming a Secret in either, which {@link RouteReferenceAuthorizer}
  * would then let it read.
  */
 public record RouteSecretAdmission(Authorizer authorizer) implements AdmissionPlugin {
@@ -27,11 +27,11 @@ public record RouteSecretAdmission(Authorizer authorizer) implements AdmissionPl
     if (!isGuarded || object == null) {
       return;
     }
-    List<String> before = old == null ? List.of() : RouteSecretAuthorizer.annotatedSecrets(old);
+    List<String> before = old == null ? List.of() : RouteReferenceAuthorizer.annotatedSecrets(old);
     AuthorizationAttributes attributes =
         AuthorizationAttributes.ofResource(
             call.user(), "patch", GROUP, call.type().plural(), call.namespace(), call.name());
-    if (!before.containsAll(RouteSecretAuthorizer.annotatedSecrets(object))
+    if (!before.containsAll(RouteReferenceAuthorizer.annotatedSecrets(object))
         && !authorizer.allows(attributes)) {
       throw call.forbidden(
           "adding an annotation that names a Secret needs the verb patch: "

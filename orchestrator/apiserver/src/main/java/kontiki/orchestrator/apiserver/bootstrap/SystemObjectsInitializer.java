@@ -135,16 +135,21 @@ public final class SystemObjectsInitializer {
             && obsoleteRules(existing).isEmpty());
   }
 
-  /** Before 2.0.0, the gateway could read all Secrets. */
+  /** Before 2.0.0, the gateway could read all Secrets and ConfigMaps. */
   private static List<JsonObject> obsoleteRules(JsonObject existing) {
     return existing.objects("rules").stream()
         .filter(rule ->
             ObjectMetadataAccessor.name(existing).equals("kontiki:gateway")
                 && ObjectMetadataAccessor.namespace(existing).isEmpty()
-                && RbacRule.of(rule).verbs().equals(List.of("list", "watch"))
-                && RbacRule.of(rule).resources().contains("secrets")
-                && RbacRule.of(rule).resourceNames().isEmpty())
+                && isObsolete(RbacRule.of(rule)))
         .toList();
+  }
+
+  private static boolean isObsolete(RbacRule rule) {
+    return rule.resourceNames().isEmpty()
+        && ((rule.verbs().equals(List.of("list", "watch")) && rule.resources().contains("secrets"))
+            || (rule.verbs().equals(List.of("get"))
+                && rule.resources().equals(List.of("configmaps"))));
   }
 
   /** An aggregated role gets its rules from a controller instead. */
