@@ -335,6 +335,18 @@ class TlsSecretsTest {
     assertServed();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"bm90IERFUg==\n-----END CERTIFICATE-----", "!\n-----END CERTIFICATE-----", "MIIB"})
+  void chainWithMalformedBlockDoesNotReplaceTheLastValidOne(String rest) throws Exception {
+    serve(SHOP.pem() + INTERMEDIATE.pem(), SHOP.key());
+    serve(SHOP.pem() + "-----BEGIN CERTIFICATE-----\n" + rest + "\n", SHOP.key());
+    assertThat(certificateCache.state("default/tls").problem())
+        .hasValueSatisfying(problem ->
+            assertThat(problem).startsWith("Secret default/tls: ").endsWith("stays in use"));
+    assertServed();
+  }
+
   @Test
   void reportsUnusableSecretOnceOnItsIngress() {
     WarningQueue seen = new WarningQueue();

@@ -32,6 +32,18 @@ public final class Pem {
    * @throws PkiException if there is no certificate, or one is malformed
    */
   public static List<X509Certificate> certificates(String text, String origin) {
+    List<X509Certificate> certificates = foreignChain(text, origin);
+    if (certificates.stream().anyMatch(ForeignCertificates::isNameless)) {
+      throw new PkiException(
+          origin
+              + ": contains a certificate with an empty issuer or subject: issue it with a common"
+              + " name");
+    }
+    return certificates;
+  }
+
+  /** Like {@link #certificates(String, String)}, but an issuer or subject may be empty. */
+  public static List<X509Certificate> foreignChain(String text, String origin) {
     List<X509Certificate> certificates = new ArrayList<>();
     try {
       for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
@@ -44,12 +56,6 @@ public final class Pem {
     }
     if (certificates.isEmpty()) {
       throw new PkiException(origin + ": contains no PEM certificate (BEGIN CERTIFICATE)");
-    }
-    if (certificates.stream().anyMatch(ForeignCertificates::isNameless)) {
-      throw new PkiException(
-          origin
-              + ": contains a certificate with an empty issuer or subject: issue it with a common"
-              + " name");
     }
     return List.copyOf(certificates);
   }

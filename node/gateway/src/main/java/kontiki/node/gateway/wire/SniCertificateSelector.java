@@ -126,7 +126,7 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
   }
 
   private static List<X509Certificate> chain(String pem, PrivateKey key, String origin) {
-    List<X509Certificate> all = Pem.foreignCertificates(pem, origin).stream().distinct().toList();
+    List<X509Certificate> all = Pem.foreignChain(pem, origin).stream().distinct().toList();
     if (all.size() > MAX_CHAIN_LENGTH) {
       throw new PkiException(
           origin + ": the chain has more than " + MAX_CHAIN_LENGTH + " certificates");
