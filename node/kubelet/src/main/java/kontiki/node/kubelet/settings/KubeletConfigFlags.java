@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.settings;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,8 +43,20 @@ public final class KubeletConfigFlags {
 
   private final Map<KubeletSetting, OptionSpec> options = new LinkedHashMap<>();
 
+  private final Path hostRoot;
   private volatile List<String> ignoredFields = List.of();
   private volatile String rejection = "";
+
+  public KubeletConfigFlags() {
+    this(Path.of("/"));
+  }
+
+  /**
+   * @param hostRoot the directory that has the host's proc and sys
+   */
+  KubeletConfigFlags(Path hostRoot) {
+    this.hostRoot = hostRoot;
+  }
 
   /** Checks settings against the host. */
   public interface HostCheck {
@@ -127,9 +140,25 @@ public final class KubeletConfigFlags {
         }
       }
       CgroupSettings.warnings(fields).forEach(warnings);
+      checkHost(fields);
       return KubeletSettings.parse(fields);
     } catch (IllegalArgumentException invalid) {
       throw new IOException("invalid kubelet configuration: " + invalid.getMessage(), invalid);
+    }
+  }
+
+  private void checkHost(ConfigFields fields) throws IOException {
+    // The first line is a header. A kernel that cannot swap has no such file.
+    Path swaps = hostRoot.resolve("proc/swaps");
+    if (fields.bool("failSwapOn") && Files.exists(swaps) && Files.readAllLines(swaps).size() > 1) {
+      throw new IllegalArgumentException(
+          "failSwapOn is true, and this host has swap: run 'swapoff -a', or set it to false");
+    }
+    if (fields.bool("failCgroupV1")
+        && !Files.exists(hostRoot.resolve("sys/fs/cgroup/cgroup.controllers"))) {
+      throw new IllegalArgumentException(
+          "failCgroupV1 is true, and this host has cgroup v1: boot it with cgroup v2, or set it to"
+              + " false");
     }
   }
 

@@ -66,6 +66,27 @@ class KubeletConfigFlagsTest {
   }
 
   @Test
+  void failSwapOnAndFailCgroupV1CheckTheHost() throws IOException {
+    Path swaps = Files.createDirectory(directory.resolve("proc")).resolve("swaps");
+    Files.writeString(swaps, "Filename Type Size Used Priority\n/swapfile file 1024 0 -2\n");
+    KubeletConfigFlags flags = new KubeletConfigFlags(directory);
+    JsonObject noSwap = JsonObject.of("failSwapOn", true);
+    JsonObject noVersion1 = JsonObject.of("failCgroupV1", true);
+    flags.read(new JsonObject(), warnings::add);
+    assertThatThrownBy(() -> flags.read(noSwap, warnings::add))
+        .hasMessageContaining("failSwapOn is true, and this host has swap");
+    assertThatThrownBy(() -> flags.read(noVersion1, warnings::add))
+        .hasMessageContaining("failCgroupV1 is true, and this host has cgroup v1");
+
+    Files.writeString(swaps, "Filename Type Size Used Priority\n");
+    Files.createFile(
+        Files.createDirectories(directory.resolve("sys/fs/cgroup")).resolve("cgroup.controllers"));
+    flags.read(noSwap, warnings::add);
+    flags.read(noVersion1, warnings::add);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
   void dropInsOverrideFileAndFlagsOverrideBoth() throws IOException {
     String config = "--config=" + file;
     String additions = "--config-dir=" + directory;
