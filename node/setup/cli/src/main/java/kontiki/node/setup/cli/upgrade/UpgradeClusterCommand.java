@@ -1,6 +1,7 @@
 package kontiki.node.setup.cli.upgrade;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.List;
 import kontiki.base.Release;
 import kontiki.base.cli.DryRunFlag;
@@ -90,8 +91,15 @@ final class UpgradeClusterCommand extends HostCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
       ClusterSpec cluster = UpgradeCommand.runningCluster(dataDir.directory());
-      new UpgradeResponder(cluster, new StepPrinter(out())).run();
+      try (ApiClient api =
+          ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster), "kontiki")) {
+        responder(cluster, out()).run(api);
+      }
       return 0;
+    }
+
+    static UpgradeResponder responder(ClusterSpec cluster, PrintWriter out) {
+      return new UpgradeResponder(cluster, SavedSettingsCheck::require, new StepPrinter(out));
     }
   }
 }

@@ -1,18 +1,34 @@
 package kontiki.node.setup.cli.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import kontiki.base.Release;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
 import kontiki.node.setup.spec.KubeletConfigDirectory;
+import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProcessMode;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SavedSettingsCheckTest {
   @TempDir Path directory;
@@ -42,5 +58,59 @@ class SavedSettingsCheckTest {
     ClusterSpec cluster = cluster("apiserver", "audit-policy-file=" + policy, "audit-log-path=-");
     assertThatThrownBy(() -> SavedSettingsCheck.require(cluster))
         .hasMessageContainingAll("nothing was restarted", policy.toString(), "user");
+  }
+
+  /** Every host gets the request without a node first, and then its own. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void hostReportsItsSettingsToUpgradeCluster(boolean isItsTurn) throws Exception {
+    String node = "n1";
+    var network =
+        new NetworkSpec(
+            node,
+            "192.0.2.2",
+            "192.0.2.1:6443",
+            List.of(),
+            "10.244.0.0/16",
+            "10.96.0.0/16",
+            "cluster.local");
+    var worker =
+        new ClusterSpec(
+            "i",
+            "m",
+            directory,
+            0,
+            1,
+            ProcessMode.SHARED,
+            Optional.empty(),
+            network,
+            ExternalTrafficSettings.NONE);
+    ClusterSpec cluster =
+        worker.withArguments(worker.arguments().with("kubelet", List.of("no-such-flag=1")));
+    try (var api = new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)))) {
+      api.resource(Node.class)
+          .create(new NodeBuilder().withNewMetadata().withName(node).endMetadata().build());
+      api.resource(ConfigMap.class)
+          .inNamespace("kube-system")
+          .create(
+              new ConfigMapBuilder()
+                  .withNewMetadata()
+                  .withName("kontiki-upgrade")
+                  .endMetadata()
+                  .addToData("id", "1")
+                  .addToData("release", Release.current().toString())
+                  .addToData("node", isItsTurn ? node : "")
+                  .build());
+      UpgradeClusterCommand.Respond.responder(cluster, new PrintWriter(Writer.nullWriter()))
+          .run(api);
+      assertThat(
+              api.resource(Node.class)
+                  .get(node)
+                  .getMetadata()
+                  .getAnnotations()
+                  .get("kontiki.io/upgrade"))
+          .startsWith("1 FAILED nothing was restarted")
+          .contains("--no-such-flag");
+    }
   }
 }

@@ -14,7 +14,6 @@ import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.maintenance.upgrade.UpgradeReport.State;
 import kontiki.node.setup.spec.ClusterSpec;
-import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.orchestrator.client.ApiClient;
@@ -30,23 +29,28 @@ public final class UpgradeResponder {
   private final ClusterSpec spec;
   private final String node;
   private final StepPrinter printer;
+  private final SettingsCheck settings;
 
-  public UpgradeResponder(ClusterSpec spec, StepPrinter printer) {
+  /** Throws if this release would not start with a host's saved settings. */
+  public interface SettingsCheck {
+    void require(ClusterSpec spec) throws IOException;
+  }
+
+  public UpgradeResponder(ClusterSpec spec, SettingsCheck settings, StepPrinter printer) {
     this.spec = spec;
     this.node = spec.network().node();
+    this.settings = settings;
     this.printer = printer;
   }
 
   /** Does nothing if there is no request for this host. */
-  public void run() throws IOException, InterruptedException {
-    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec), "kontiki")) {
-      Optional<UpgradeRequest> request = ApiRetry.call(() -> UpgradeRequest.find(api, node));
-      if (request.isPresent()) {
-        UpgradeReport result = handle(api, request.get());
-        printer.step(
-            "request " + result.requestId() + ": " + result.state() + " " + result.message());
-        write(api, result);
-      }
+  public void run(ApiClient api) throws InterruptedException {
+    Optional<UpgradeRequest> request = ApiRetry.call(() -> UpgradeRequest.find(api, node));
+    if (request.isPresent()) {
+      UpgradeReport result = handle(api, request.get());
+      printer.step(
+          "request " + result.requestId() + ": " + result.state() + " " + result.message());
+      write(api, result);
     }
   }
 
@@ -60,6 +64,8 @@ public final class UpgradeResponder {
     }
     // Progress is sent in the background, because the API server may be what is restarting.
     try (ExecutorService sender = Executors.newSingleThreadExecutor()) {
+      // Every host gets a request before any host restarts, so this fails early.
+      settings.require(spec);
       Consumer<String> progress =
           step -> {
             printer.step(step);
