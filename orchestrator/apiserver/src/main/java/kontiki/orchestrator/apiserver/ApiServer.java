@@ -102,6 +102,7 @@ public final class ApiServer implements AutoCloseable {
           UnreadableObjects.skipIfNeededBy(extensions::maintain);
           UnreadableObjects.skipIfNeededBy(handlers.authenticators.legacyTokens::maintain);
           UnreadableObjects.skipIfNeededBy(() -> metricsTargets.publish(problems.get()));
+          UnreadableObjects.skipIfNeededBy(() -> core.bootstrapTokens.encryptStored(core.registry));
           core.decryptionRetrier.retrySome();
         };
     this.flowLoop =

@@ -34,9 +34,10 @@ final class AuthenticatorChain implements AutoCloseable {
   AuthenticatorChain(
       AuthenticationSettings settings,
       ServerCredentials identities,
-      ResourceRegistry registry,
-      EgressSelector egress,
+      RegistryComponents core,
       InstantSource clock) {
+    ResourceRegistry registry = core.registry;
+    EgressSelector egress = core.egress;
     this.signer = identities.openTokenSigner();
     this.legacyTokens = new LegacyTokenTracker(registry, clock);
     this.serviceAccounts =
@@ -54,7 +55,9 @@ final class AuthenticatorChain implements AutoCloseable {
     if (settings.bootstrapTokens()) {
       all.add(
           new BootstrapTokenAuthenticator(
-              clock, name -> registry.resource("secrets").cachedTree("kube-system", name)));
+              clock,
+              name -> registry.resource("secrets").cachedTree("kube-system", name),
+              core.bootstrapTokens));
     }
     this.oidc = new ReloadableOidcAuthenticator(settings.issuers().initial(), egress, clock);
     all.add(oidc);

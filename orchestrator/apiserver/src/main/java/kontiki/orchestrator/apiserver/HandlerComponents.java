@@ -105,7 +105,7 @@ final class HandlerComponents {
     this.tracer = tracing == null ? null : new RequestTracer(tracing, clock, random);
     this.audit = Auditor.start(settings.audit(), core.egress.controlPlane(), clock);
     this.authenticators =
-        new AuthenticatorChain(settings.authentication(), identities, registry, core.egress, clock);
+        new AuthenticatorChain(settings.authentication(), identities, core, clock);
     SubresourceRoutes special =
         new SubresourceRoutes(
             registry,

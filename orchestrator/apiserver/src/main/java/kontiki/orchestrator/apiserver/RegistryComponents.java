@@ -14,6 +14,7 @@ import kontiki.orchestrator.apiserver.admission.webhook.AdmissionWebhookMetrics;
 import kontiki.orchestrator.apiserver.aggregation.AggregationController;
 import kontiki.orchestrator.apiserver.aggregation.ApiServiceRegistrar;
 import kontiki.orchestrator.apiserver.aggregation.FrontProxy;
+import kontiki.orchestrator.apiserver.authentication.BootstrapTokenEncryption;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer;
@@ -48,6 +49,7 @@ import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.storage.MeasuredStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
+import kontiki.pki.ca.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +71,7 @@ final class RegistryComponents {
   final AdmissionChain admission;
   final StorageCompactor compactor;
   final SecretHistoryWindow secretHistory;
+  final BootstrapTokenEncryption bootstrapTokens;
   final RequestMemoryBudget requestMemory;
   final ResourceRegistry registry;
   final PolicyTypeCheckController typeCheckController;
@@ -97,8 +100,14 @@ final class RegistryComponents {
     this.allocations =
         new ServiceAllocator(storage, ranges, configuration.nodePorts(), clock, random);
     ResourceCatalog catalog = ResourceCatalog.builtin();
+    this.bootstrapTokens =
+        new BootstrapTokenEncryption(
+            identities
+                .cipher(SecretCipher.BOOTSTRAP_TOKENS)
+                .filter(_ -> configuration.access().authentication().bootstrapTokens()));
     List<StoredResource> resources =
-        ResourceRegistry.stored(catalog, BuiltinStrategies.all(new ServiceStrategy(allocations)));
+        ResourceRegistry.stored(
+            catalog, BuiltinStrategies.all(new ServiceStrategy(allocations), bootstrapTokens));
     this.feed =
         new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
     this.decryptionRetrier = new DecryptionRetrier(storage, feed);

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
@@ -23,6 +24,7 @@ import kontiki.orchestrator.apiserver.signing.TokenSigner;
 import kontiki.orchestrator.apiserver.signing.VerificationKey;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.SecretCipher;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +191,11 @@ final class ServerCredentials {
 
   ServiceAccountTokenIssuer.TokenPolicy tokenPolicy() {
     return accounts.policy();
+  }
+
+  /** Returns a cipher that only the holders of the service account key can derive, if any. */
+  Optional<SecretCipher> cipher(String label) {
+    return Optional.ofNullable(signingKey).map(key -> SecretCipher.derive(key, label));
   }
 
   /** Opens the signer of service account tokens. The caller closes it. */

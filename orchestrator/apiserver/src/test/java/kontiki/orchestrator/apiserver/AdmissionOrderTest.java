@@ -66,7 +66,8 @@ class AdmissionOrderTest {
     AccessControlFactory rules =
         new AccessControlFactory(
             ResourceRegistry.stored(
-                ResourceCatalog.builtin(), BuiltinStrategies.all(ResourceStrategy.DEFAULT)),
+                ResourceCatalog.builtin(),
+                BuiltinStrategies.all(ResourceStrategy.DEFAULT, ResourceStrategy.DEFAULT)),
             new MemoryStorage(),
             () -> {
               throw new AssertionError("building the chain needs no registry");

@@ -57,7 +57,7 @@ public final class TestClient implements AutoCloseable {
   }
 
   /** Returns a client that authenticates with a bearer token. */
-  static TestClient withToken(TestApiServer server, String token) {
+  public static TestClient withToken(TestApiServer server, String token) {
     TlsIdentity identity =
         TlsIdentity.trusting(server.pki().caCertificate(CertificateSet.API_SERVER));
     return new TestClient(server.url(), HttpsClient.create(identity), "", List.of())

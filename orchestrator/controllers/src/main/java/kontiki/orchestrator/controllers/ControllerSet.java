@@ -60,6 +60,7 @@ import kontiki.orchestrator.controllers.settings.SettingsController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 import kontiki.orchestrator.controllers.storagemigration.StorageVersionMigrator;
 import kontiki.orchestrator.controllers.storageprotection.StorageProtectionController;
+import kontiki.pki.ca.SecretCipher;
 
 /** All controllers of a process, sharing one set of informers. */
 public final class ControllerSet implements ElectedProcess.Loops {
@@ -146,7 +147,9 @@ public final class ControllerSet implements ElectedProcess.Loops {
                 quotas,
                 settings,
                 migrator,
-                new BootstrapSigner(as.apply("bootstrap-signer")),
+                new BootstrapSigner(
+                    as.apply("bootstrap-signer"),
+                    options.tokens().map(key -> key.cipher(SecretCipher.BOOTSTRAP_TOKENS))),
                 new TokenCleaner(as.apply("token-cleaner")),
                 new LegacyTokenCleaner(
                     as.apply("legacy-service-account-token-cleaner"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
 import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
+import kontiki.pki.ca.SecretCipher;
 import org.junit.jupiter.api.Test;
 
 /** Tests that cluster-info is signed by the existing bootstrap tokens, and that tokens expire. */
@@ -36,6 +38,16 @@ class BootstrapSimulationTest {
             Optional.of(simulation.clock.instant().plus(life)));
     assertThat(secrets.create(token.toSecret())).isNotNull();
     return token;
+  }
+
+  private void createClusterInfo() {
+    maps.create(
+        new ConfigMapBuilder()
+            .withNewMetadata()
+            .withName(ClusterInfo.NAME)
+            .endMetadata()
+            .addToData(ClusterInfo.KUBECONFIG, "content")
+            .build());
   }
 
   private Map<String, String> data() {
@@ -79,13 +91,7 @@ class BootstrapSimulationTest {
   @Test
   void reportsRefusedWriteOfClusterInfo() {
     token("aaaaaa", Duration.ofHours(1), BootstrapToken.SIGNING);
-    maps.create(
-        new ConfigMapBuilder()
-            .withNewMetadata()
-            .withName(ClusterInfo.NAME)
-            .endMetadata()
-            .addToData(ClusterInfo.KUBECONFIG, "content")
-            .build());
+    createClusterInfo();
     simulation.forbid(path -> path.endsWith("/" + ClusterInfo.NAME));
     simulation.settle(() -> true);
     assertThat(simulation.events)
@@ -102,10 +108,27 @@ class BootstrapSimulationTest {
             List.of(BootstrapToken.AUTHENTICATION, BootstrapToken.SIGNING),
             List.of("system:bootstrappers:rack"),
             Optional.of(simulation.clock.instant().plusSeconds(60)));
-    assertThat(BootstrapToken.of(token.toSecret())).contains(token);
+    assertThat(BootstrapToken.of(token.toSecret(), Optional.empty())).contains(token);
     assertThat(token.toString()).doesNotContain("0123456789abcdef");
     Secret renamed = token.toSecret();
     renamed.getMetadata().setName("bootstrap-token-zzzzzz");
-    assertThat(BootstrapToken.of(renamed)).isEmpty();
+    assertThat(BootstrapToken.of(renamed, Optional.empty())).isEmpty();
+  }
+
+  @Test
+  void doesNotSignWithATokenThatItCannotDecrypt() {
+    SecretCipher other = SecretCipher.random();
+    BootstrapToken token = token("aaaaaa", Duration.ofHours(1), BootstrapToken.SIGNING);
+    token("bbbbbb", Duration.ofHours(1), BootstrapToken.SIGNING);
+    String name = BootstrapToken.secretName(token.id());
+    String encrypted = other.encrypt(name, token.secret().getBytes(StandardCharsets.US_ASCII));
+    Secret secret = secrets.mergePatch(name, Map.of("data", Map.of("token-secret", encrypted)));
+    assertThat(BootstrapToken.of(secret, Optional.of(other))).contains(token);
+    assertThat(BootstrapToken.of(secret, Optional.empty()).map(BootstrapToken::text))
+        .contains("aaaaaa.****************");
+
+    createClusterInfo();
+    simulation.settle(() -> data().containsKey("jws-kubeconfig-bbbbbb"));
+    assertThat(data()).doesNotContainKey("jws-kubeconfig-aaaaaa");
   }
 }

@@ -22,6 +22,9 @@ import kontiki.base.Internal;
  */
 @Internal
 public record SecretCipher(String key) {
+  /** The label of the key with which API servers encrypt bootstrap tokens. */
+  public static final String BOOTSTRAP_TOKENS = "bootstrap-tokens";
+
   private static final String CIPHER = "AES/GCM/NoPadding";
   private static final String MAC = "HmacSHA256";
   private static final int KEY_BYTES = 32;

@@ -114,7 +114,7 @@ class NodeJoinTest {
     BootstrapToken token = BootstrapToken.parse(words[4]);
     List<String> pins = List.of(words[6]);
     assertThat(run("token", "list", "--kubeconfig", admin))
-        .containsPattern(token.text() + "   23h   \\S+Z   authentication,signing   <none> ")
+        .containsPattern(token.id() + "\\.\\*{16}   23h   \\S+Z   authentication,signing   <none> ")
         .endsWith(NodeJoinResourceWriter.BOOTSTRAP_GROUP);
 
     BootstrapToken mistyped = BootstrapToken.parse(token.id() + ".aaaaaaaaaaaaaaaa");

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.controlplane.EncryptionKeySync;
+import kontiki.node.setup.cli.token.TokenCommand;
 import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupSettingsSecret;
@@ -34,19 +36,28 @@ import kontiki.node.setup.maintenance.backup.NodeTask;
 import kontiki.node.setup.maintenance.backup.NodeTaskChannel;
 import kontiki.node.setup.maintenance.carotation.CaSyncLoop;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
+import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.NodeJoinResourceWriter;
 import kontiki.node.setup.spec.SecretEncryptionKeys;
 import kontiki.node.setup.supervisor.LocalCertificateRenewer;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.AuthnAuditLimitSettings;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
+import kontiki.orchestrator.apiserver.authentication.AnonymousAccess;
+import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
+import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.SecretCipher;
@@ -55,7 +66,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Stores every Secret in which a cluster keeps a key. Then it collects what each built-in identity
- * and a reader of all Secrets can read, with the earlier values, and searches that for keys.
+ * and a reader of all Secrets can read, with the earlier values, and searches that for keys. It
+ * also signs in with every token that it finds, because a bootstrap token leads to a node's
+ * certificate, and a node gets the backup storage credentials.
  */
 class ReadableKeysTest {
   private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
@@ -66,6 +79,17 @@ class ReadableKeysTest {
   private static final String S3_KEY = "the secret key for S3";
   private static final String BAIT = "a password in an ordinary Secret";
   private static final Pattern CIPHER_KEY = Pattern.compile("[0-9a-f]{64}");
+  private static final String BAIT_ACCOUNT = "system:serviceaccount:kube-system:bait";
+  private static final Pattern TOKEN_SECRET = Pattern.compile("\\b[a-z0-9]{16}\\b");
+  private static final Pattern ENCODED_TOKEN_SECRET = Pattern.compile("\\b[A-Za-z0-9+/]{22}==");
+  private static final Pattern JWT = Pattern.compile("eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]+");
+
+  /** Created by 'token create', by client-side apply and by server-side apply. */
+  private static final List<BootstrapToken> TOKENS =
+      Stream.of("aaaaaa.secretofcommand1", "bbbbbb.secretofkubectl2", "cccccc.secretofanapply3")
+          .map(BootstrapToken::parse)
+          .toList();
+
   private static final Destination DESTINATION =
       new Destination(
           "s3:https://127.0.0.1/backups",
@@ -80,13 +104,15 @@ class ReadableKeysTest {
   void nothingThatTheApiReturnsOpensACaKeyOrABackup() throws Exception {
     PkiDirectory pki = EtcdProcess.createPki(directory);
     MemoryStorage storage = new MemoryStorage();
-    try (TestApiServer server = TestApiServer.start(directory, pki, storage);
+    try (TestApiServer server =
+            TestApiServer.start(directory, pki, storage, withBootstrapTokens());
         TestClient admin = new TestClient(server);
         ApiClient api =
             ApiClient.connect(
                 KubeConfig.load(server.kubeconfig(CertificateSet.API_SERVER, "admin")))) {
       long start = storage.currentRevision();
-      storePodCertificateCa(server, new HttpClusterApi(api));
+      storeTokens(server, admin, api);
+      runControllers(server, new HttpClusterApi(api));
       storeHostSecrets(pki, admin, api);
       String bait = "{'metadata':{'name':'bait'},'stringData':{'password':'%s'}}".formatted(BAIT);
       admin.post(SYSTEM_SECRETS, bait).ok();
@@ -125,18 +151,113 @@ class ReadableKeysTest {
               "kontiki-workload-ca",
               "kubeadm-certs");
       assertHasNoKeys(pki, texts, secrets);
+      assertThat(users(server, tokensIn(texts)))
+          .as("users whose token can be read")
+          .containsExactly(BAIT_ACCOUNT);
+      assertThat(users(server, TOKENS.stream().map(BootstrapToken::text).toList()))
+          .hasSameSizeAs(TOKENS);
     }
+  }
+
+  private static AuthnAuditLimitSettings withBootstrapTokens() {
+    return TestApiServer.access(
+        600,
+        new AuthenticationSettings(
+            AnonymousAccess.ENABLED, null, true, null, ReloadableConfig.fixed(List.of()), null),
+        null);
+  }
+
+  private static Stream<String> matches(Pattern pattern, Collection<String> texts) {
+    return texts.stream()
+        .flatMap(text -> pattern.matcher(text).results())
+        .map(MatchResult::group)
+        .distinct();
+  }
+
+  /** Returns everything that has the form of a token. The IDs of bootstrap tokens are public. */
+  private static List<String> tokensIn(Set<String> texts) {
+    List<String> all = new ArrayList<>(texts);
+    matches(ENCODED_TOKEN_SECRET, texts).map(ReadableKeysTest::decode).forEach(all::add);
+    return Stream.concat(
+            matches(JWT, all),
+            matches(TOKEN_SECRET, all)
+                .flatMap(secret -> TOKENS.stream().map(token -> token.id() + "." + secret)))
+        .toList();
+  }
+
+  private static String decode(String base64) {
+    return new String(Base64.getDecoder().decode(base64), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Returns the users as which the API server accepts the tokens. */
+  private static Set<String> users(TestApiServer server, List<String> tokens) throws Exception {
+    Set<String> users = new TreeSet<>();
+    try (TestClient client = TestClient.withToken(server, "")) {
+      for (String token : tokens) {
+        TestClient.Response review =
+            client
+                .withHeader("authorization", "Bearer " + token)
+                .post("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}");
+        if (review.code() != 401) {
+          users.add(review.ok().stringOrEmpty("status", "userInfo", "username"));
+        }
+      }
+    }
+    return users;
+  }
+
+  /** Stores the bootstrap tokens, and a service account token that the search must find. */
+  private static void storeTokens(TestApiServer server, TestClient admin, ApiClient api)
+      throws Exception {
+    var network =
+        new NetworkSpec(
+            "n1",
+            "127.0.0.1",
+            "127.0.0.1:6443",
+            List.of(),
+            "10.244.0.0/16",
+            "10.96.0.0/16",
+            "cluster.local");
+    new NodeJoinResourceWriter(api).write(network, ExternalTrafficSettings.NONE, server.pki());
+    List<BootstrapToken> tokens =
+        TOKENS.stream()
+            .map(token ->
+                TokenCommand.newToken(
+                    token.text(),
+                    "",
+                    List.of(BootstrapToken.AUTHENTICATION, BootstrapToken.SIGNING),
+                    List.of(NodeJoinResourceWriter.BOOTSTRAP_GROUP),
+                    Duration.ZERO))
+            .toList();
+    TokenCommand.create(api, tokens.get(0));
+    Secret applied = tokens.get(1).toSecret();
+    applied
+        .getMetadata()
+        .setAnnotations(
+            Map.of("kubectl.kubernetes.io/last-applied-configuration", Json.text(applied)));
+    api.resource(Secret.class).inNamespace("kube-system").create(applied);
+    Secret third = tokens.get(2).toSecret();
+    admin
+        .patch(
+            SYSTEM_SECRETS + "/" + third.getMetadata().getName() + "?fieldManager=test",
+            "apply-patch",
+            Json.text(third))
+        .ok();
+
+    admin
+        .post(ClusterApi.in("kube-system", "serviceaccounts"), "{'metadata':{'name':'bait'}}")
+        .ok();
+    admin
+        .post(
+            SYSTEM_SECRETS,
+            "{'metadata':{'name':'bait-token','annotations':{'kubernetes.io/service-account.name':'bait'}},'type':'kubernetes.io/service-account-token'}")
+        .ok();
   }
 
   private void assertHasNoKeys(PkiDirectory pki, Set<String> texts, Set<JsonObject> secrets)
       throws IOException {
     for (JsonObject secret : secrets) {
-      secret
-          .objectOrEmpty("data")
-          .forEach((_, value) ->
-              texts.add(
-                  new String(
-                      Base64.getDecoder().decode((String) value), StandardCharsets.ISO_8859_1)));
+      secret.objectOrEmpty("data").forEach((_, value) -> texts.add(decode((String) value)));
     }
     assertThat(texts).contains(BAIT);
     List<String> forbidden =
@@ -150,13 +271,7 @@ class ReadableKeysTest {
         .filteredOn(one -> texts.stream().anyMatch(text -> text.contains(one)))
         .isEmpty();
 
-    List<SecretCipher> ciphers =
-        texts.stream()
-            .flatMap(text -> CIPHER_KEY.matcher(text).results())
-            .map(MatchResult::group)
-            .distinct()
-            .map(SecretCipher::new)
-            .toList();
+    List<SecretCipher> ciphers = matches(CIPHER_KEY, texts).map(SecretCipher::new).toList();
     for (JsonObject secret : secrets) {
       secret
           .objectOrEmpty("data")
@@ -167,7 +282,8 @@ class ReadableKeysTest {
     }
   }
 
-  private void storePodCertificateCa(TestApiServer server, ClusterApi api) throws IOException {
+  /** They store the pod certificate CA and a service account token, and sign cluster-info. */
+  private void runControllers(TestApiServer server, ClusterApi api) throws IOException {
     List<String> arguments =
         List.of(
             "controllers",
@@ -179,9 +295,22 @@ class ReadableKeysTest {
       assertThat(
               Poller.until(
                   Duration.ofMinutes(3),
-                  () -> api.find(SYSTEM_SECRETS, "kontiki-workload-ca").isPresent()))
+                  () ->
+                      api.find(SYSTEM_SECRETS, "kontiki-workload-ca").isPresent()
+                          && api.find(SYSTEM_SECRETS, "bait-token").orElseThrow().has("data")
+                          && TOKENS.stream().allMatch(token -> hasSigned(api, token))))
           .isTrue();
     }
+  }
+
+  private static boolean hasSigned(ClusterApi api, BootstrapToken token) {
+    JsonObject info =
+        api.find(ClusterApi.in(ClusterInfo.NAMESPACE, "configmaps"), ClusterInfo.NAME)
+            .orElseThrow();
+    return DetachedSignature.verify(
+        info.stringOrEmpty("data", ClusterInfo.SIGNATURE_PREFIX + token.id()),
+        info.stringOrEmpty("data", ClusterInfo.KUBECONFIG),
+        token);
   }
 
   /** Does what a control plane's supervisor and commands do. */

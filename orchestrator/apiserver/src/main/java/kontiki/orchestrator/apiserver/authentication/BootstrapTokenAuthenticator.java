@@ -24,10 +24,11 @@ public final class BootstrapTokenAuthenticator implements TokenAuthenticator {
   private static final Pattern TOKEN = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
   private static final Pattern GROUP =
       Pattern.compile("system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]");
-  private static final String TYPE = "bootstrap.kubernetes.io/token";
+  static final String TYPE = "bootstrap.kubernetes.io/token";
 
   private final InstantSource clock;
   private final SecretLookup secrets;
+  private final BootstrapTokenEncryption encryption;
 
   /** Looks up a secret in kube-system by name. Returns null if it does not exist. */
   @FunctionalInterface
@@ -35,7 +36,9 @@ public final class BootstrapTokenAuthenticator implements TokenAuthenticator {
     @Nullable JsonObject find(String name);
   }
 
-  public BootstrapTokenAuthenticator(InstantSource clock, SecretLookup secrets) {
+  public BootstrapTokenAuthenticator(
+      InstantSource clock, SecretLookup secrets, BootstrapTokenEncryption encryption) {
+    this.encryption = encryption;
     this.clock = clock;
     this.secrets = secrets;
   }
@@ -55,7 +58,7 @@ public final class BootstrapTokenAuthenticator implements TokenAuthenticator {
     }
     JsonObject data = secret.ensureObject("data");
     boolean valid =
-        constantTimeEquals(parts.group(2), value(data, "token-secret"))
+        constantTimeEquals(parts.group(2), encryption.tokenSecret(secret).orElse(""))
             && id.equals(value(data, "token-id"))
             && value(data, "usage-bootstrap-authentication").equals("true")
             && !isExpired(value(data, "expiration"));

@@ -58,12 +58,15 @@ public final class BuiltinStrategies {
 
   /**
    * @param services the strategy that allocates the IPs and ports of Services
+   * @param secrets the strategy that encrypts bootstrap tokens
    */
-  public static Map<String, ResourceStrategy> all(ResourceStrategy services) {
+  public static Map<String, ResourceStrategy> all(
+      ResourceStrategy services, ResourceStrategy secrets) {
     Map<String, ResourceStrategy> all = new HashMap<>();
     all.put("pods", new PodStrategy());
     all.put("namespaces", new NamespaceStrategy());
     all.put("services", services);
+    all.put("secrets", secrets);
     all.put("events", new EventStrategy());
     all.put("persistentvolumes", new PvStrategy());
     all.put("persistentvolumeclaims", new PvcStrategy());

@@ -161,6 +161,7 @@ public final class ObjectWriter {
 
   private @Nullable JsonObject allocateAndStore(
       ResourceCall call, JsonObject stored, Permit permit) {
+    call.resource().strategy().prepareForStorage(stored);
     Runnable undo = call.resource().strategy().allocate(stored, null, call.options().dryRun());
     boolean done = false;
     try {
@@ -360,6 +361,7 @@ public final class ObjectWriter {
       ResourceCall call, Storage.Entry entry, JsonObject stored, JsonObject old) {
     ResourceStrategy strategy = call.resource().strategy();
     boolean dryRun = call.options().dryRun();
+    strategy.prepareForStorage(stored);
     Runnable undo = strategy.allocate(stored, old, dryRun);
     boolean done = false;
     try {

@@ -35,6 +35,9 @@ public interface ResourceStrategy {
   /** Sets the server-managed fields in an update of a subresource other than status and scale. */
   default void prepareForSubresourceUpdate(JsonObject object, JsonObject old, Instant now) {}
 
+  /** Changes a valid object just before it is stored, on create and update. */
+  default void prepareForStorage(JsonObject object) {}
+
   default List<FieldError> validate(JsonObject object) {
     return List.of();
   }

@@ -15,13 +15,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.pki.ca.SecretCipher;
 
 /**
  * A bootstrap token, stored in the Secret {@code bootstrap-token-ID} in {@code kube-system}.
  * Immutable.
  *
  * @param id the public token ID, 6 characters
- * @param secret the token secret, 16 characters; never logged
+ * @param secret the token secret, 16 characters, or {@link #HIDDEN}; never logged
  * @param usages any of {@link #SIGNING} and {@link #AUTHENTICATION}
  * @param groups the groups that the token authenticates as, in addition to {@code
  *     system:bootstrappers}
@@ -44,11 +45,18 @@ public record BootstrapToken(
   /** Usage: the token authenticates to the API server, to request a certificate. */
   public static final String AUTHENTICATION = "authentication";
 
+  /** Stands for a secret that cannot be decrypted. */
+  public static final String HIDDEN = "*".repeat(16);
+
   public static final String NAMESPACE = "kube-system";
   public static final String TYPE = "bootstrap.kubernetes.io/token";
 
   private static final String SECRET_NAME_PREFIX = "bootstrap-token-";
   private static final String USAGE_PREFIX = "usage-bootstrap-";
+
+  /** A secret of 16 bytes, with the nonce and the tag of {@link SecretCipher}. */
+  private static final int ENCRYPTED_BYTES = 44;
+
   private static final Pattern TOKEN_PATTERN = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
 
   public BootstrapToken {
@@ -76,15 +84,24 @@ public record BootstrapToken(
   /**
    * Reads the token from a Secret. Returns empty if the Secret holds no valid token or its name
    * does not match the token ID.
+   *
+   * @param cipher decrypts a secret that an API server has encrypted
    */
-  public static Optional<BootstrapToken> of(Secret secret) {
+  public static Optional<BootstrapToken> of(Secret secret, Optional<SecretCipher> cipher) {
     Map<String, String> data = secret.getData() == null ? Map.of() : secret.getData();
     String id = value(data, "token-id");
-    String password = value(data, "token-secret");
+    String stored = data.getOrDefault("token-secret", "");
+    String password =
+        Base64.getDecoder().decode(stored).length == ENCRYPTED_BYTES
+            ? cipher
+                .flatMap(one -> one.decrypt(secretName(id), stored))
+                .map(bytes -> new String(bytes, StandardCharsets.US_ASCII))
+                .orElse(HIDDEN)
+            : value(data, "token-secret");
     if (!TYPE.equals(secret.getType())
         || !NAMESPACE.equals(secret.getMetadata().getNamespace())
         || !secretName(id).equals(secret.getMetadata().getName())
-        || !TOKEN_PATTERN.matcher(id + "." + password).matches()) {
+        || !(password.equals(HIDDEN) || TOKEN_PATTERN.matcher(id + "." + password).matches())) {
       return Optional.empty();
     }
     return Optional.of(

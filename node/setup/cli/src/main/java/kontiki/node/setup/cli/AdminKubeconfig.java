@@ -24,14 +24,17 @@ public final class AdminKubeconfig {
     if (isExplicit) {
       return options.load();
     }
-    Optional<String> name = options.clusterName();
-    Optional<ClusterSpec> cluster =
-        name.isPresent()
-            ? ClusterLocator.find(ClusterLocator.dataDirectory(name.get(), null))
-            : controlPlane();
     Optional<Path> local =
-        cluster.map(one -> one.layout().adminKubeconfig()).filter(Files::isReadable);
+        localCluster(options).map(one -> one.layout().adminKubeconfig()).filter(Files::isReadable);
     return local.isEmpty() ? options.load() : KubeConfig.load(local.get());
+  }
+
+  /** Returns the cluster of {@code --cluster-name}, or else the one of this control plane. */
+  public static Optional<ClusterSpec> localCluster(KubeconfigOptions options) throws IOException {
+    Optional<String> name = options.clusterName();
+    return name.isPresent()
+        ? ClusterLocator.find(ClusterLocator.dataDirectory(name.get(), null))
+        : controlPlane();
   }
 
   /** Returns the running cluster, if this host is one of its control planes. */

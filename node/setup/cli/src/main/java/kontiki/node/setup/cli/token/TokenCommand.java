@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,9 @@ import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
 import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.SecretCipher;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -254,7 +257,10 @@ public final class TokenCommand extends GroupCommand {
 
   @Command(
       name = "list",
-      description = "List the tokens and their remaining TTL.",
+      description = {
+        "List the tokens and their remaining TTL.",
+        "Only root on a control plane sees the part after the dot."
+      },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token list"})
   static final class ListTokens extends HostCommand {
 
@@ -265,8 +271,9 @@ public final class TokenCommand extends GroupCommand {
       List<List<String>> lines = new ArrayList<>();
       lines.add(List.of("TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"));
       try (ApiClient api = ApiClient.connect(AdminKubeconfig.load(spec, kubeconfig))) {
+        Optional<SecretCipher> cipher = localCipher();
         secrets(api).listAll(ListOptions.fields("type=" + BootstrapToken.TYPE)).items().stream()
-            .flatMap(secret -> BootstrapToken.of(secret).stream())
+            .flatMap(secret -> BootstrapToken.of(secret, cipher).stream())
             .sorted(Comparator.comparing(BootstrapToken::id))
             .forEach(one -> lines.add(line(one, Instant.now())));
       }
@@ -274,6 +281,17 @@ public final class TokenCommand extends GroupCommand {
         TextColumns.align(lines).forEach(out()::println);
       }
       return 0;
+    }
+
+    private Optional<SecretCipher> localCipher() throws IOException {
+      Optional<Path> key =
+          AdminKubeconfig.localCluster(kubeconfig)
+              .map(cluster -> PkiDirectory.serviceAccountKey(cluster.layout().pki()))
+              .filter(Files::isReadable);
+      return key.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              SecretCipher.derive(Pem.privateKey(key.get()), SecretCipher.BOOTSTRAP_TOKENS));
     }
 
     static List<String> line(BootstrapToken token, Instant now) {
