@@ -29,9 +29,11 @@ import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.IngressPlan;
 import kontiki.node.gateway.objects.IngressProblem;
 import kontiki.node.gateway.objects.NginxConfigMaps;
+import kontiki.node.gateway.objects.NginxDifferences;
 import kontiki.node.gateway.objects.UnsupportedAnnotations;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
+import kontiki.node.gateway.route.PathMatcher;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.orchestrator.client.ResourceRef;
@@ -61,6 +63,7 @@ public final class IngressMigrationCheck {
 
   private final IngressClasses classes;
   private final IngressPlan plan;
+  private final NginxDifferences nginx;
   private final boolean hasNginxIngress;
   private final Set<String> knownClasses;
 
@@ -80,6 +83,7 @@ public final class IngressMigrationCheck {
         existing.stream().map(one -> one.getMetadata().getName()).collect(Collectors.toSet());
     classes = IngressClasses.afterMigration(existing, ingresses, list(source, ConfigMap.class));
     List<Ingress> served = IngressHostReader.served(ingresses, classes);
+    nginx = new NginxDifferences(served, classes);
     hasNginxIngress = served.stream().anyMatch(classes::isNginx);
     HostnameNamespaceOwners owners =
         HostnameNamespaceOwners.of(IngressHostReader.claims(served, classes));
@@ -187,6 +191,14 @@ public final class IngressMigrationCheck {
               "A restricted path may get requests that ingress-nginx gives to a longer regular"
                   + " expression. The restrictions of both rules apply to them"));
     }
+    if (classes.isNginx(ingress) && snippetCoversPrefix("Ingress " + Store.key(ingress))) {
+      findings.add(
+          new Finding(
+              Verdict.DIFFERS,
+              "A location of its server-snippet matches a prefix of this host. ingress-nginx"
+                  + " exempts requests for exactly that path, and the gateway does not"));
+    }
+    nginx.of(ingress).forEach(message -> findings.add(new Finding(Verdict.DIFFERS, message)));
     List<String> ignored = classes.ignoredAnnotations(ingress);
     if (!ignored.isEmpty()) {
       findings.add(
@@ -207,6 +219,21 @@ public final class IngressMigrationCheck {
                             "An Ingress of the namespace %s is not served on the host %s, so its restrictions do not apply to the requests that this one gets"
                                 .formatted(other, host)))));
     return findings;
+  }
+
+  /** Only the locations of a server-snippet are matchers of the kind PATTERN. */
+  private boolean snippetCoversPrefix(String origin) {
+    return plan.routes().stream()
+        .filter(route ->
+            route.origin().equals(origin)
+                && route.condition().path().kind() == PathMatcher.Kind.PATTERN)
+        .anyMatch(location ->
+            plan.routes().stream()
+                .filter(route -> route.host().equals(location.host()))
+                .map(route -> route.condition().path())
+                .filter(path -> path.kind() == PathMatcher.Kind.PREFIX && !path.text().isEmpty())
+                .flatMap(path -> Stream.of(path.text(), path.text() + "/"))
+                .anyMatch(location.condition().path().expression().orElseThrow()::matches));
   }
 
   /** Without its IngressClass, only names show which controller an Ingress is written for. */

@@ -75,7 +75,8 @@ class GatewayControllerTest {
         Ingress.class,
         "{'metadata': {'namespace': 'default', 'name': 'web', 'annotations':"
             + " {'nginx.ingress.kubernetes.io/app-root': '/app'}}, 'spec': {'ingressClassName':"
-            + " 'nginx', 'defaultBackend': {'service': {'name': 'web', 'port': {'number': 80}}}}}");
+            + " 'nginx', 'rules': [{'http': {'paths': [{'path': '/', 'pathType': 'Prefix',"
+            + " 'backend': {'service': {'name': 'web', 'port': {'number': 80}}}}]}}]}}");
     String map =
         "{'metadata': {'namespace': 'ingress-nginx', 'name': '%s', 'labels':"
             + " {'app.kubernetes.io/name': 'ingress-nginx'}}, 'data': {%s}}";

@@ -84,6 +84,45 @@ class CheckIngressCommandTest {
         .isEqualTo(verdict);
   }
 
+  /** Each Ingress is a list of path=Service. The second is a canary. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /a=web /b=web | /a=new /b=new | 0 | same: 2
+          /a=web /b=api | /a=new /b=api | 0 | same: 2
+          /a=web /b=web | /a=new        | 3 | also gets requests for the path /b
+          /a=web        | /a=new /b=new | 3 | no requests to the Service default/new:80 at all
+          /a=web /b=new | /a=new        | 3 | only the older of the two decides
+          """)
+  void reportsCanariesThatIngressNginxAttachesToAService(
+      String main, String canary, int code, String text) throws IOException {
+    write("a.yaml", withPaths("a", "canary: 'false'", main));
+    write("b.yaml", withPaths("b", "canary: 'true'", canary));
+    assertThat(check()).as(out).isEqualTo(code);
+    assertThat(out).contains(text);
+  }
+
+  @Test
+  void reportsASnippetThatIngressNginxDoesNotApplyToAPrefix() throws IOException {
+    write("a.yaml", withPaths("a", "server-snippet: 'location ~ /secret { deny all; }'", "/=web"));
+    assertThat(check()).as(out).isZero();
+    write("b.yaml", withPaths("b", "use-regex: 'false'", "/b/secret=web"));
+    assertThat(check()).as(out).isEqualTo(3);
+    assertThat(out).contains("ingress-nginx exempts");
+  }
+
+  private static String withPaths(String name, String annotation, String paths) {
+    String list =
+        paths.replaceAll(
+            "(\\S+)=(\\S+)",
+            "{path: $1, pathType: Prefix, backend: {service: {name: $2, port: {number: 80}}}},");
+    return ingress(annotation)
+        .replaceFirst("name: web", "name: " + name)
+        .replaceFirst("paths: .*", "paths: [" + list + "]");
+  }
+
   @Test
   void usesTheOtherObjectsOfTheFiles() throws IOException {
     write("web.yaml", ingress("auth-url: http://sso.auth.svc/"));

@@ -24,6 +24,23 @@ final class EchoPod implements AutoCloseable {
   /** A request with this header gets 422 before its body is read. */
   static final String EARLY = "x-early";
 
+  /** The pod of this Service is an authentication server, which checks the cookie session. */
+  static final String AUTH = "auth";
+
+  private static final List<String> ECHOED_BY_AUTH =
+      List.of(
+          "host",
+          "authorization",
+          "x-auth-request-redirect",
+          "x-forwarded-for",
+          "x-forwarded-host",
+          "x-forwarded-proto",
+          "x-original-method",
+          "x-original-uri",
+          "x-original-url",
+          "x-real-ip",
+          "x-scheme",
+          "x-sent-from");
   private static final List<String> ECHOED =
       List.of(
           "host",
@@ -31,6 +48,7 @@ final class EchoPod implements AutoCloseable {
           "cookie",
           "proxy",
           "x-extra",
+          "x-user",
           "x-real-ip",
           "x-forwarded-for",
           "x-forwarded-host",
@@ -62,13 +80,46 @@ final class EchoPod implements AutoCloseable {
     return (InetSocketAddress) listener.localAddress();
   }
 
+  /** Describes the request in X-User, which a proxy passes on to the backend. */
+  private static FullHttpResponse authenticate(HttpRequest request) {
+    String cookie = request.headers().get("cookie", "");
+    int status =
+        cookie.contains("=valid")
+            ? 200
+            : cookie.contains("=banned") ? 403 : cookie.contains("=moved") ? 302 : 401;
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+    response
+        .headers()
+        .add("content-length", 0)
+        .add("set-cookie", "auth=" + status)
+        .add("www-authenticate", "Bearer");
+    // Without this header in the response, the client's own must not reach the backend either.
+    if (!cookie.contains("one=1")) {
+      response
+          .headers()
+          .add(
+              "x-user",
+              "%s %s %s"
+                  .formatted(
+                      request.method(),
+                      request.uri(),
+                      ECHOED_BY_AUTH.stream().map(request.headers()::getAll).toList()));
+    }
+    return response;
+  }
+
   private final class Handler extends SimpleChannelInboundHandler<HttpObject> {
     private HttpRequest request;
     private int bodyBytes;
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject message) {
-      if (message instanceof HttpRequest head) {
+      if (name.endsWith(AUTH)) {
+        if (message instanceof HttpRequest head) {
+          var _ = ctx.writeAndFlush(authenticate(head));
+        }
+      } else if (message instanceof HttpRequest head) {
         request = head;
         bodyBytes = 0;
         if (head.headers().contains(EARLY)) {

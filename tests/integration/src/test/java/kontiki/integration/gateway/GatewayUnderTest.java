@@ -23,12 +23,17 @@ import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.IngressPlan;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.IngressRequestRouter;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
+import kontiki.node.gateway.route.RouteAccessRestrictions.ExternalAuth;
+import kontiki.node.gateway.route.RouteAccessRestrictions.Server;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.wire.GatewayLimits;
 import kontiki.node.gateway.wire.GatewayServer;
@@ -41,15 +46,18 @@ import kontiki.pki.ca.SelfSignedCertificates;
 
 /** The gateway on loopback. It serves one scenario at a time. */
 final class GatewayUnderTest implements RouteObjectSource, AutoCloseable {
-  private final String className;
   private final Map<String, EchoPod> pods;
   private final GatewayServer server;
   private final List<HasMetadata> objects = new ArrayList<>();
   private volatile IngressRequestRouter router = RouteTable.EMPTY;
 
   GatewayUnderTest(String className, Map<String, EchoPod> pods) throws IOException {
-    this.className = className;
     this.pods = pods;
+    IngressClass own = ingressClass(className, IngressClasses.CONTROLLER);
+    // In the originals, every namespace may use every host.
+    own.getMetadata().setAnnotations(Map.of("kontiki.io/allowed-namespaces", "*"));
+    objects.addAll(List.of(own, ingressClass("other", "example.com/other")));
+    IngressScenario.NAMESPACES.forEach(this::createObjects);
     var pair =
         SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of("a"), Instant.now());
     var certificates =
@@ -91,20 +99,21 @@ final class GatewayUnderTest implements RouteObjectSource, AutoCloseable {
   /** Serves a scenario, and returns what {@code ctl check-ingress} reports for it. */
   List<IngressMigrationCheck.Finding> serve(IngressScenario scenario) {
     List<Ingress> ingresses = scenario.ingresses();
-    createObjects(ingresses.getFirst().getMetadata().getNamespace());
+    IngressClasses classes = IngressClasses.of(all(IngressClass.class));
+    var owners = HostnameNamespaceOwners.of(IngressHostReader.claims(scenario.served(), classes));
     IngressPlan plan =
         IngressPlan.of(
             ingresses,
             new IngressPlan.Context(
-                IngressClasses.of(all(IngressClass.class)),
-                HostnameNamespaceOwners.NONE,
+                classes,
+                owners,
                 new BackendResolver(
                     all(Service.class),
                     all(EndpointSlice.class),
                     BackendTlsRules.NONE,
                     ClusterInternalDestinations.CLOSED),
                 this::authSecret));
-    router = RouteTable.of(plan.routes().stream().map(this::onLoopback).toList());
+    router = RouteTable.of(plan.routes().stream().map(this::onLoopback).toList(), owners);
     var check = new IngressMigrationCheck(ingresses, this, "cluster.local");
     return scenario.served().stream()
         .flatMap(ingress -> check.findings(ingress).stream())
@@ -114,11 +123,8 @@ final class GatewayUnderTest implements RouteObjectSource, AutoCloseable {
   }
 
   private void createObjects(String namespace) {
-    objects.clear();
-    objects.add(ingressClass(className, IngressClasses.CONTROLLER));
-    objects.add(ingressClass("other", "example.com/other"));
     objects.add(service(namespace, "down", 80));
-    for (String name : pods.keySet()) {
+    for (String name : IngressScenario.SERVICES) {
       objects.add(service(namespace, name, 80));
       objects.add(
           read(
@@ -142,25 +148,58 @@ final class GatewayUnderTest implements RouteObjectSource, AutoCloseable {
 
   /** Replaces the endpoints of a route, because the gateway ignores those on loopback. */
   private RouteEntry onLoopback(RouteEntry route) {
-    if (!(route.action() instanceof RouteAction.Forward to)
-        || to.backends().getFirst().backend().endpoints().isEmpty()) {
-      return route;
-    }
-    String name = to.backends().getFirst().backend().name();
-    EchoPod pod = pods.get(name.replaceAll(".*/|:.*", ""));
-    var backend = new RouteBackend(name, false, Optional.empty(), List.of(pod.address()), 503, "");
+    RoutePolicy policy = route.policy();
+    RouteAccessRestrictions access = policy.access();
     return new RouteEntry(
         route.origin(),
         route.namespace(),
         route.host(),
         route.condition(),
-        new RouteAction.Forward(
-            List.of(new RouteAction.WeightedBackend(1, backend)),
-            to.changes(),
-            to.timeouts(),
-            to.rewrite(),
-            to.affinity()),
-        route.policy());
+        route.action() instanceof RouteAction.Forward to ? onLoopback(to) : route.action(),
+        new RoutePolicy(
+            policy.cors(),
+            new RouteAccessRestrictions(
+                access.allowed(),
+                access.denied(),
+                access.basic(),
+                access.external().map(this::onLoopback)),
+            policy.redirectsToHttps(),
+            policy.maxBodyBytes(),
+            policy.rateLimit(),
+            policy.responseHeaders()));
+  }
+
+  private RouteAction onLoopback(RouteAction.Forward to) {
+    return new RouteAction.Forward(
+        to.backends().stream()
+            .map(one ->
+                new RouteAction.WeightedBackend(
+                    one.weight(), onLoopback(one.backend()), one.changes(), one.canary()))
+            .toList(),
+        to.changes(),
+        to.timeouts(),
+        to.rewrite(),
+        to.affinity());
+  }
+
+  private ExternalAuth onLoopback(ExternalAuth auth) {
+    Server.Fixed fixed = (Server.Fixed) auth.server();
+    return new ExternalAuth(
+        new Server.Fixed(onLoopback(fixed.backend()), fixed.authority(), fixed.target()),
+        auth.method(),
+        auth.responseHeaders(),
+        auth.signIn(),
+        auth.requestHeaders(),
+        auth.dialect());
+  }
+
+  private RouteBackend onLoopback(RouteBackend backend) {
+    if (backend.endpoints().isEmpty()) {
+      return backend;
+    }
+    EchoPod pod = pods.get(backend.name().replace('/', '-').replaceAll(":.*", ""));
+    return new RouteBackend(
+        backend.name(), false, Optional.empty(), List.of(pod.address()), 503, "");
   }
 
   private <T> List<T> all(Class<T> type) {

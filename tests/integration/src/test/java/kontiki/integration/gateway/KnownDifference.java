@@ -31,7 +31,13 @@ enum KnownDifference {
       List.of("app-root", "https", "403", "204", "401", "redirect", "404", "503", "413");
 
   /** A request and its two responses. */
-  record Pair(IngressScenario scenario, Request request, Response original, Response ours) {}
+  record Pair(IngressScenario scenario, Request request, Response original, Response ours) {
+    @Override
+    public String toString() {
+      return "%s  %s%n  original: %s%n  gateway: %s%n"
+          .formatted(scenario.describe(), request, original, ours);
+    }
+  }
 
   static Optional<KnownDifference> of(String controller, Pair pair) {
     return Stream.of(values())
@@ -48,8 +54,8 @@ enum KnownDifference {
       case VARIANT_OF_RESTRICTED_PATH -> ours.status() == 400 && isVariant(pair);
       case ORDER_OF_OWN_RESPONSES ->
           isNginx
-              && precedes(NGINX_ORDER, original, ours)
-              && precedes(GATEWAY_ORDER, ours, original);
+              && ((precedes(NGINX_ORDER, original, ours) && precedes(GATEWAY_ORDER, ours, original))
+                  || hasOnlyAuthCookie(pair));
       case TRAILING_SLASH ->
           isNginx
               && ((original.status() == 301
@@ -60,7 +66,7 @@ enum KnownDifference {
       case MALFORMED_PATH ->
           ours.status() == 400 && (original.status() == 0 || (!isNginx && path.contains("%00")));
       case TRACE -> ours.status() == 405 && pair.request.method().equals("TRACE") && !isNginx;
-      case PROXY_HEADER -> !isNginx && isEqualWithout("got-proxy", pair);
+      case PROXY_HEADER -> !isNginx && isEqualWithout("got-proxy", original, ours);
       case CLEANED_PATH -> !isNginx && path.matches(".*(//|%61|\\[).*");
       case PARTIAL_SEGMENT ->
           !isNginx && matching(pair).anyMatch(rule -> !(path + "/").startsWith(withSlash(rule)));
@@ -77,7 +83,7 @@ enum KnownDifference {
     String path = letters(pair.request.path());
     return pair.scenario.served().stream()
         .filter(ingress -> !ingress.getMetadata().getAnnotations().isEmpty())
-        .flatMap(ingress -> IngressScenario.rule(ingress).getHttp().getPaths().stream())
+        .flatMap(ingress -> IngressScenario.paths(ingress).stream())
         .anyMatch(rule ->
             rule.getPath().matches(".*[*($\\[].*") || path.startsWith(letters(rule.getPath())));
   }
@@ -111,6 +117,13 @@ enum KnownDifference {
     if (response.isFromPod()) {
       return "pod";
     }
+    if (response.isLimited()) {
+      return "limited";
+    }
+    // A failure of the authentication server and a sign-in redirect take the place of a 401.
+    if (response.status() == 500 || location(response).contains("login.example")) {
+      return "401";
+    }
     if (location(response).isEmpty()) {
       return Integer.toString(response.status());
     }
@@ -119,17 +132,23 @@ enum KnownDifference {
         : response.status() == 308 ? "https" : "app-root";
   }
 
-  private static boolean isEqualWithout(String header, Pair pair) {
-    Map<String, String> headers = new HashMap<>(pair.original.headers());
+  /** The gateway has authenticated a request to which nginx responds before that. */
+  private static boolean hasOnlyAuthCookie(Pair pair) {
+    return List.of("413", "redirect", "503").contains(kind(pair.original))
+        && isEqualWithout("set-cookie", pair.ours, pair.original);
+  }
+
+  private static boolean isEqualWithout(String header, Response with, Response without) {
+    Map<String, String> headers = new HashMap<>(with.headers());
     headers.remove(header);
-    return pair.original.status() == pair.ours.status() && headers.equals(pair.ours.headers());
+    return with.status() == without.status() && headers.equals(without.headers());
   }
 
   /** Returns the paths of the rules that match in Traefik, where a prefix is only text. */
   private static Stream<String> matching(Pair pair) {
     String path = pair.request.path();
-    return pair.scenario.served().stream()
-        .flatMap(ingress -> IngressScenario.rule(ingress).getHttp().getPaths().stream())
+    return pair.scenario
+        .paths()
         .filter(rule ->
             rule.getPathType().equals("Exact")
                 ? path.equals(rule.getPath())

@@ -26,11 +26,15 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import kontiki.pki.transport.EventLoops;
 
@@ -42,15 +46,33 @@ final class ProxyClient implements AutoCloseable {
   private static final String COMPARED =
       "got-.*|location|set-cookie|www-authenticate|x-added|access-control-allow-(origin|credentials)";
 
+  /** Marks the responses in which nginx enforces a rate limit. */
+  static final String LIMITED = "x-limited";
+
+  /** Each proxy has its own format for the value, which is therefore not compared. */
+  private static final Pattern AFFINITY_COOKIE = Pattern.compile("(INGRESSCOOKIE|route)=[^;]*");
+
+  /**
+   * @param returnsCookie whether it also has the affinity cookie that the previous response set
+   */
   record Request(
-      boolean isHttp2, String method, String target, Map<String, String> headers, int bodyBytes) {
+      boolean isHttp2,
+      String method,
+      String target,
+      Map<String, String> headers,
+      int bodyBytes,
+      boolean returnsCookie) {
     String path() {
       return target.split("\\?", 2)[0];
     }
   }
 
   /** The status is 0 if no complete response arrived. */
-  record Response(int status, Map<String, String> headers) {
+  record Response(int status, Map<String, String> headers, boolean isLimited) {
+    boolean isSameAs(Response other) {
+      return status == other.status && headers.equals(other.headers);
+    }
+
     boolean isFromPod() {
       return headers.containsKey("got-service");
     }
@@ -60,6 +82,7 @@ final class ProxyClient implements AutoCloseable {
   private final int securePort;
   private final SslContext tls;
   private Channel http2;
+  private volatile String affinityCookie;
 
   ProxyClient(int plainPort, int securePort) throws SSLException {
     this.plainPort = plainPort;
@@ -87,6 +110,11 @@ final class ProxyClient implements AutoCloseable {
             request.target,
             Unpooled.wrappedBuffer(new byte[request.bodyBytes]));
     request.headers.forEach(message.headers()::add);
+    if (request.returnsCookie && affinityCookie != null) {
+      String others = message.headers().get("cookie");
+      message.headers().set("cookie", (others == null ? "" : others + "; ") + affinityCookie);
+    }
+    affinityCookie = null;
     if (request.bodyBytes > 0) {
       message.headers().add("content-length", request.bodyBytes);
     }
@@ -131,7 +159,7 @@ final class ProxyClient implements AutoCloseable {
         .channel();
   }
 
-  private static final class Receiver extends SimpleChannelInboundHandler<FullHttpResponse> {
+  private final class Receiver extends SimpleChannelInboundHandler<FullHttpResponse> {
     private final CompletableFuture<Response> result;
 
     Receiver(CompletableFuture<Response> result) {
@@ -143,21 +171,27 @@ final class ProxyClient implements AutoCloseable {
       Map<String, String> headers = new TreeMap<>();
       for (Map.Entry<String, String> header : response.headers()) {
         String name = header.getKey().toLowerCase(Locale.ROOT);
-        if (name.matches(COMPARED)) {
-          headers.merge(name, header.getValue(), (first, second) -> first + " | " + second);
+        Matcher cookie = AFFINITY_COOKIE.matcher(header.getValue());
+        String value = cookie.replaceAll("$1=");
+        if (name.equals("set-cookie") && cookie.reset().lookingAt()) {
+          affinityCookie = cookie.group();
+          headers.put("affinity-cookie", new TreeSet<>(List.of(value.split("; "))).toString());
+        } else if (name.matches(COMPARED)) {
+          headers.merge(name, value, (first, second) -> first + " | " + second);
         }
       }
-      result.complete(new Response(response.status().code(), headers));
+      result.complete(
+          new Response(response.status().code(), headers, response.headers().contains(LIMITED)));
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-      result.complete(new Response(0, Map.of()));
+      result.complete(new Response(0, Map.of(), false));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      result.complete(new Response(0, Map.of("failure", cause.toString())));
+      result.complete(new Response(0, Map.of("failure", cause.toString()), false));
     }
   }
 

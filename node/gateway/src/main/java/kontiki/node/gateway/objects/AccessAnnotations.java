@@ -4,6 +4,7 @@ import static kontiki.node.gateway.objects.NginxAnnotationReader.list;
 import static kontiki.node.gateway.objects.NginxAnnotationReader.oneOf;
 import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -11,22 +12,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import kontiki.node.gateway.route.CidrLists;
 import kontiki.node.gateway.route.HeaderTemplate;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HttpModifiers.Operation;
 import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
+import kontiki.node.gateway.route.RouteAccessRestrictions.ExternalAuth.Dialect;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.UrlTemplate;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.Names;
 
-/** Reads the source range and authentication annotations of an Ingress that serves these hosts. */
+/**
+ * Reads the source range and authentication annotations of an Ingress that serves these hosts.
+ *
+ * @param isNginx whether the defaults of ingress-nginx apply
+ */
 record AccessAnnotations(
     String namespace,
     Set<HostPattern> hosts,
+    boolean isNginx,
     NginxAnnotationReader annotations,
     IngressProblemCollector problems) {
   static final int MAX_RANGES = 1_000;
@@ -143,8 +149,17 @@ record AccessAnnotations(
                       text -> list(text, MAX_HEADERS, AccessAnnotations::headerName))
                   .orElse(List.of()),
               annotations.strict("auth-signin", text -> signIn(text, parameter)),
-              requestHeaders());
+              requestHeaders(),
+              dialect());
         });
+  }
+
+  private Dialect dialect() {
+    boolean alwaysSetsCookie =
+        annotations.lenient("auth-always-set-cookie", NginxAnnotationReader::bool).orElse(false);
+    return !isNginx
+        ? Dialect.DEFAULT
+        : alwaysSetsCookie ? Dialect.NGINX_ALWAYS_SET_COOKIE : Dialect.NGINX;
   }
 
   private List<HeaderTemplate> requestHeaders() {
@@ -152,10 +167,17 @@ record AccessAnnotations(
         annotations
             .strict("auth-request-redirect", text -> new UrlTemplate(text).text())
             .orElse("$request_uri");
-    return Stream.concat(
-            Stream.of(HeaderTemplate.of(Operation.SET, "x-auth-request-redirect", redirect)),
-            NginxSnippet.read(annotations, NginxSnippet.Scope.AUTH).request().stream())
-        .toList();
+    List<HeaderTemplate> headers = new ArrayList<>();
+    headers.add(HeaderTemplate.of(Operation.SET, "x-auth-request-redirect", redirect));
+    if (isNginx) {
+      headers.add(HeaderTemplate.of(Operation.SET, "x-sent-from", "nginx-ingress-controller"));
+    }
+    if (annotations.has("auth-method")) {
+      headers.add(HeaderTemplate.of(Operation.SET, "x-original-uri", "$request_uri"));
+      headers.add(HeaderTemplate.of(Operation.SET, "x-scheme", "$scheme"));
+    }
+    headers.addAll(NginxSnippet.read(annotations, NginxSnippet.Scope.AUTH).request());
+    return List.copyOf(headers);
   }
 
   private static String parameterName(String text) {

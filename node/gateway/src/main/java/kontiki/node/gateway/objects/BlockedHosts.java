@@ -40,7 +40,7 @@ final class BlockedHosts {
             route.namespace(),
             route.host(),
             route.condition(),
-            IngressTranslator.BLOCKED,
+            IngressRouteBuilder.BLOCKED,
             RoutePolicy.NONE);
   }
 }

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.node.gateway.objects.IngressProblem.Reason;
-import kontiki.node.gateway.objects.IngressTranslator.Entry;
 import kontiki.node.gateway.route.CanaryRule;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HttpModifiers;
@@ -25,9 +24,9 @@ final class CanaryIngress {
   private static final int MIN_TOTAL = 100;
 
   /** What a canary's path must have in common with that of the main Ingress. */
-  record Slot(HostPattern host, String path, String type) {
-    static Slot of(Entry entry) {
-      return new Slot(entry.host(), entry.path(), entry.type());
+  record Slot(HostPattern host, String path, boolean isExact) {
+    static Slot of(IngressPath entry) {
+      return new Slot(entry.host(), entry.path(), entry.isExact());
     }
   }
 
@@ -71,6 +70,13 @@ final class CanaryIngress {
     otherAnnotations = annotations.unread();
   }
 
+  /** Returns whether this canary's own annotations would make a path a regular expression. */
+  boolean needsRegex(String path) {
+    String target = otherAnnotations.getOrDefault(PREFIX + "rewrite-target", "");
+    return NginxAnnotationReader.isTrue(otherAnnotations.getOrDefault(PREFIX + "use-regex", ""))
+        || !(target.isEmpty() || target.equals(path));
+  }
+
   /** Rules without a host have no owner, who could consent to another namespace's canary. */
   boolean mayJoin(Slot slot, String mainNamespace) {
     return namespace.equals(mainNamespace) || !slot.host.equals(HostPattern.EVERY);
@@ -106,7 +112,7 @@ final class CanaryIngress {
   }
 
   /** Reports a path that has joined no main route. */
-  void reportIfUnused(Entry entry) {
+  void reportIfUnused(IngressPath entry) {
     if (!joined.contains(Slot.of(entry))) {
       problems.add(
           Reason.CANARY_UNUSED,

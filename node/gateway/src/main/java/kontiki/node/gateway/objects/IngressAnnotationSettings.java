@@ -13,6 +13,7 @@ import kontiki.node.gateway.route.CorsPolicy;
 import kontiki.node.gateway.route.HeaderTemplate;
 import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpSyntax;
+import kontiki.node.gateway.route.PathMatcher;
 import kontiki.node.gateway.route.RateLimit;
 import kontiki.node.gateway.route.RequestRewrite;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
@@ -179,7 +180,7 @@ final class IngressAnnotationSettings {
         });
   }
 
-  private static boolean isUrl(String text) {
+  static boolean isUrl(String text) {
     return text.matches("(https?|\\$scheme)://.+");
   }
 
@@ -331,9 +332,15 @@ final class IngressAnnotationSettings {
     return protocol.startsWith("GRPC") ? secured.withProtocol(true, secured.tls()) : secured;
   }
 
+  /** Returns whether a path has a character of regular expressions other than the dot. */
+  static boolean isPattern(String path) {
+    return path.chars().anyMatch(c -> c != '.' && PathMatcher.METACHARACTERS.indexOf(c) >= 0);
+  }
+
   /** The path is as written in the rule, or empty for a default backend. */
   RouteAction forward(String path, boolean isRegex, List<RouteAction.WeightedBackend> backends) {
-    String cookiePath = !isRegex && isAttribute(path) ? path : "/";
+    boolean isPattern = isNginx ? isPattern(path) : isRegex;
+    String cookiePath = !isPattern && isAttribute(path) ? path : "/";
     return new RouteAction.Forward(
         backends,
         HttpModifiers.NONE,

@@ -231,7 +231,7 @@ public final class IngressClasses {
         BasicAuthUserReader noFiles =
             new BasicAuthUserReader("default", _ -> new AuthSecrets.State.Loading());
         var access =
-            new AccessAnnotations("default", Set.of(), annotations, problems)
+            new AccessAnnotations("default", Set.of(), false, annotations, problems)
                 .read(noFiles, backends, true);
         var _ = new IngressAnnotationSettings("", isNginx(one), annotations, access, problems);
         for (IngressProblem problem : problems.list()) {

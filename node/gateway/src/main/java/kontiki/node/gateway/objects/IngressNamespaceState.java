@@ -15,13 +15,15 @@ final class IngressNamespaceState {
   final Set<HostPattern> regexHosts = new HashSet<>();
 
   final Set<HostPattern> tlsHosts = new HashSet<>();
-  final NginxLocations nginxLocations = new NginxLocations();
-  final TraefikPrecedence traefik = new TraefikPrecedence();
+  final String namespace;
+  final IngressClusterState cluster;
   final BasicAuthUserReader passwordFiles;
   private long expressionSize;
 
-  IngressNamespaceState(String namespace, AuthSecrets secrets) {
-    passwordFiles = new BasicAuthUserReader(namespace, secrets);
+  IngressNamespaceState(String namespace, IngressClusterState cluster) {
+    this.namespace = namespace;
+    this.cluster = cluster;
+    passwordFiles = new BasicAuthUserReader(namespace, cluster.context.secrets());
   }
 
   /** Returns whether no further expression may be compiled. */

@@ -1,7 +1,6 @@
 package kontiki.node.gateway.objects;
 
 import java.util.Optional;
-import kontiki.node.gateway.objects.IngressTranslator.Entry;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.PathMatcher;
 import kontiki.node.gateway.route.RouteRegex;
@@ -19,17 +18,30 @@ record IngressPathTranslator(
     boolean isTraefik) {
   private static final int MAX_BLOCKED_PREFIX = 100;
 
-  PathMatcher path(Entry entry, IngressAnnotationSettings read) {
+  /** Turns the paths of other Ingresses on a host into regular expressions. */
+  void enableRegex(HostPattern host) {
+    shared.regexHosts.add(host);
+    if (isNginx) {
+      shared.cluster.nginx.regexHosts.add(host);
+    }
+  }
+
+  private boolean hasRegex(HostPattern host) {
+    return shared.regexHosts.contains(host)
+        || (isNginx && shared.cluster.nginx.regexHosts.contains(host));
+  }
+
+  /**
+   * @param isIntended whether its own Ingress makes the path a regular expression
+   */
+  PathMatcher path(IngressPath entry, boolean isIntended) {
     if (entry.path().isEmpty()) {
       return PathMatcher.REST;
     }
-    boolean isIntended = read.needsRegex(entry.path());
     if (isNginx) {
-      return shared.regexHosts.contains(entry.host())
-          ? expression(entry, isIntended)
-          : literal(entry);
+      return hasRegex(entry.host()) ? expression(entry, isIntended) : literal(entry);
     }
-    return isIntended || (shared.regexHosts.contains(entry.host()) && !entry.isLiteral())
+    return isIntended || (hasRegex(entry.host()) && !entry.isLiteral())
         ? expression(entry, isIntended)
         : literal(entry);
   }
@@ -38,8 +50,8 @@ record IngressPathTranslator(
    * If only another Ingress on the host enabled regular expressions, a path may be meant literally
    * or as a pattern. A restriction covers both.
    */
-  Optional<PathMatcher> alternativePathRule(Entry entry, IngressAnnotationSettings read) {
-    if (!shared.regexHosts.contains(entry.host())
+  Optional<PathMatcher> alternativePathRule(IngressPath entry, IngressAnnotationSettings read) {
+    if (!hasRegex(entry.host())
         || read.needsRegex(entry.path())
         || literalPrefix(entry.path()).equals(entry.path())) {
       return Optional.empty();
@@ -50,7 +62,7 @@ record IngressPathTranslator(
     return Optional.of(entry.isLiteral() ? expression(entry, false) : literal(entry));
   }
 
-  private PathMatcher literal(Entry entry) {
+  private PathMatcher literal(IngressPath entry) {
     String path = entry.path();
     if (isTraefik && !entry.isExact() && path.length() > 1 && path.endsWith("/")) {
       return new PathMatcher(PathMatcher.Kind.PREFIX, path, Optional.empty());
@@ -60,18 +72,17 @@ record IngressPathTranslator(
   }
 
   /** Returns whether this is an Exact path {@code /} that ingress-nginx would never reach. */
-  boolean isHiddenRoot(Entry entry) {
+  boolean isHiddenRoot(IngressPath entry) {
     return isNginx
         && entry.isExact()
         && entry.path().equals("/")
-        && (shared.regexHosts.contains(entry.host())
-            || shared.nginxLocations.appRoots.contains(entry.host()));
+        && (hasRegex(entry.host()) || shared.cluster.nginx.appRoots.contains(entry.host()));
   }
 
   /**
    * @param isIntended false if only another Ingress on the host enabled regular expressions
    */
-  private PathMatcher expression(Entry entry, boolean isIntended) {
+  private PathMatcher expression(IngressPath entry, boolean isIntended) {
     String path = entry.path();
     if (shared.isOverBudget()) {
       problems.block(
@@ -81,10 +92,7 @@ record IngressPathTranslator(
     }
     try {
       boolean isBelowOnly =
-          isNginx
-              && !isIntended
-              && !path.endsWith("/")
-              && shared.nginxLocations.hasExactTwin(entry);
+          isNginx && !isIntended && !path.endsWith("/") && shared.cluster.nginx.hasExactTwin(entry);
       return shared.compile(path, isBelowOnly ? path + "/" : path);
     } catch (IllegalArgumentException e) {
       if (!isIntended) {
@@ -121,7 +129,7 @@ record IngressPathTranslator(
   }
 
   /** Other controllers have their own patterns, such as {@code /admin/*}. */
-  PathMatcher blockedPath(Entry entry, PathMatcher path) {
+  PathMatcher blockedPath(IngressPath entry, PathMatcher path) {
     boolean isPattern =
         entry.type().equals("ImplementationSpecific")
             && path.expression().isEmpty()
@@ -136,7 +144,7 @@ record IngressPathTranslator(
   }
 
   /** Returns a rule with an uncompilable pattern's rank, covering all paths that it could match. */
-  private PathMatcher widened(Entry entry) {
+  private PathMatcher widened(IngressPath entry) {
     return shared.isOverBudget()
         ? unknownPath(entry)
         : shared.compile(entry.path(), RouteRegex.quote(blockedPrefix(entry.path())));
@@ -163,7 +171,7 @@ record IngressPathTranslator(
   }
 
   /** Returns a rule for an untranslated path. All namespaces share the rules without a host. */
-  PathMatcher unknownPath(Entry entry) {
+  PathMatcher unknownPath(IngressPath entry) {
     if (!entry.host().equals(HostPattern.EVERY)) {
       return PathMatcher.ALL;
     }

@@ -49,24 +49,23 @@ public record IngressPlan(
                   List.of(new IngressProblem(IngressProblem.Reason.CLASS_NOT_SERVED, reason))));
     }
     Map<String, IngressNamespaceState> namespaces = new HashMap<>();
-    Map<CanaryIngress.Slot, List<CanaryIngress.Offer>> canaries = new HashMap<>();
+    IngressClusterState cluster = new IngressClusterState(context);
     List<IngressTranslator> translators = new ArrayList<>();
     for (Ingress ingress : IngressHostReader.served(all, context.classes)) {
       IngressNamespaceState namespace =
           namespaces.computeIfAbsent(
               ingress.getMetadata().getNamespace(),
-              name -> new IngressNamespaceState(name, context.secrets));
-      translators.add(new IngressTranslator(ingress, namespace, canaries, context));
+              name -> new IngressNamespaceState(name, cluster));
+      translators.add(new IngressTranslator(ingress, namespace));
     }
+    translators.forEach(IngressTranslator::readRules);
     translators.forEach(IngressTranslator::readAnnotations);
     List<RouteEntry> routes = new ArrayList<>();
-    Map<IngressTranslator.PathKey, String> taken = new HashMap<>();
-    BlockedHosts blockedHosts = new BlockedHosts();
-    translators.forEach(translator -> routes.addAll(translator.routes(taken, blockedHosts)));
-    routes.replaceAll(blockedHosts::applyTo);
+    translators.forEach(translator -> routes.addAll(translator.routes()));
+    routes.replaceAll(cluster.blockedHosts::applyTo);
     routes.addAll(otherPortRoutes(routes));
     for (IngressTranslator translator : translators) {
-      List<IngressProblem> found = translator.problems(blockedHosts);
+      List<IngressProblem> found = translator.problems();
       if (!found.isEmpty()) {
         problems.put(translator.key(), found);
       }

@@ -124,6 +124,10 @@ final class NginxAnnotationReader {
     return List.of("true", "t", "1").contains(oneOf(text, "true", "false", "t", "f", "1", "0"));
   }
 
+  static boolean isTrue(String text) {
+    return text.strip().matches("(?i)true|t|1");
+  }
+
   static boolean isFalse(String text) {
     return text.strip().matches("(?i)false|f|0");
   }

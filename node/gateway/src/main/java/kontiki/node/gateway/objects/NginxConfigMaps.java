@@ -136,7 +136,7 @@ public record NginxConfigMaps(Function<String, Optional<List<ConfigMap>>> inName
 
   private static boolean restricts(String key, String value) {
     if (key.equals("no-auth-locations")) {
-      return !value.contains(IngressTranslator.Entry.ACME_CHALLENGE);
+      return !value.contains(IngressPath.ACME_CHALLENGE);
     }
     return (REPLACEABLE.containsKey(key)
             || CLIENT_ADDRESS.contains(key)

@@ -41,7 +41,18 @@ public record RouteAccessRestrictions(
       String method,
       List<String> responseHeaders,
       Optional<UrlTemplate> signIn,
-      List<HeaderTemplate> requestHeaders) {}
+      List<HeaderTemplate> requestHeaders,
+      Dialect dialect) {
+    /** Which headers the server gets, and when its cookies reach the client. */
+    public enum Dialect {
+      /** It gets the same forwarding headers as a backend, and its cookies are always sent. */
+      DEFAULT,
+      /** The gateway adds only X-Forwarded-For, and sends the cookies only without an error. */
+      NGINX,
+      /** Like {@link #NGINX}, but the cookies are always sent. */
+      NGINX_ALWAYS_SET_COOKIE
+    }
+  }
 
   /** Where the requests for external authentication go. */
   public sealed interface Server {

@@ -1,5 +1,6 @@
 package kontiki.node.gateway.route;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,7 +15,7 @@ final class RouteActionExecutor {
   private RouteActionExecutor() {}
 
   /**
-   * @param overridden routes that rank higher; their access restrictions and body limits apply too
+   * @param overridden routes that rank higher; their access restrictions and limits apply too
    */
   static RoutingDecision evaluate(
       RouteEntry route,
@@ -30,10 +31,15 @@ final class RouteActionExecutor {
         && !ACME_CHALLENGE.matches(request.requestPath())) {
       return new RoutingDecision.Redirect(308, "https://" + request.host() + target, headers);
     }
+    boolean isPreflight = policy.cors().isPresent() && policy.cors().get().isPreflight(request);
+    List<RateLimit> limits = isPreflight ? List.of() : rateLimits(all, request);
     if (!all.stream().allMatch(one -> one.policy().access().allows(request.peer().address()))) {
-      return new RoutingDecision.Reject(403, "access from this address is not allowed", headers);
+      return limited(
+          limits,
+          headers,
+          new RoutingDecision.Reject(403, "access from this address is not allowed", headers));
     }
-    if (policy.cors().isPresent() && policy.cors().get().isPreflight(request)) {
+    if (isPreflight) {
       return new RoutingDecision.Preflight(headers);
     }
     PathMatcher path = route.condition().path();
@@ -50,6 +56,16 @@ final class RouteActionExecutor {
                   redirect.status(), redirect.location(request, path), headers);
           case RouteAction.Forward forward -> forward(all, forward, request, random, headers);
         };
+    // As in nginx, these requests are not counted. They must then not get to try a password.
+    if (!limits.isEmpty() && isTooLarge(all, request)) {
+      return new RoutingDecision.Reject(
+          413, "the request body is larger than " + maxBodyBytes(all) + " bytes", headers);
+    }
+    if (!limits.isEmpty()
+        && route.action() instanceof RouteAction.Forward
+        && decision instanceof RoutingDecision.Reject) {
+      return decision;
+    }
     for (RouteEntry one : all) {
       if (one.policy().access().needsAuthentication()) {
         decision =
@@ -57,10 +73,46 @@ final class RouteActionExecutor {
                 one.namespace(), one.policy().access(), headers, decision);
       }
     }
-    return policy.rateLimit().isEmpty()
-            || CidrLists.anyContains(policy.rateLimit().get().exempt(), request.peer().address())
-        ? decision
-        : new RoutingDecision.Limit(policy.rateLimit().get(), headers, decision);
+    return limited(limits, headers, decision);
+  }
+
+  private static List<RateLimit> rateLimits(
+      List<RouteEntry> routes, RoutingRequestAttributes request) {
+    List<RateLimit> limits = new ArrayList<>();
+    for (RouteEntry route : routes) {
+      RateLimit limit = route.policy().rateLimit().orElse(null);
+      if (limit != null
+          && !limits.contains(limit)
+          && !CidrLists.anyContains(limit.exempt(), request.peer().address())) {
+        limits.add(limit);
+      }
+    }
+    return limits;
+  }
+
+  private static RoutingDecision limited(
+      List<RateLimit> limits, List<HeaderChange> headers, RoutingDecision next) {
+    RoutingDecision decision = next;
+    for (RateLimit limit : limits) {
+      decision = new RoutingDecision.Limit(limit, headers, decision);
+    }
+    return decision;
+  }
+
+  private static boolean isTooLarge(List<RouteEntry> routes, RoutingRequestAttributes request) {
+    long limit = maxBodyBytes(routes);
+    String length = request.headers().apply("content-length").orElse("");
+    return limit > 0 && length.matches("[0-9]{1,18}") && Long.parseLong(length) > limit;
+  }
+
+  /** Returns the lowest limit, or zero if there is none. */
+  private static long maxBodyBytes(List<RouteEntry> routes) {
+    long lowest = 0;
+    for (RouteEntry route : routes) {
+      long limit = route.policy().maxBodyBytes();
+      lowest = limit > 0 && (lowest == 0 || limit < lowest) ? limit : lowest;
+    }
+    return lowest;
   }
 
   private static List<HeaderChange> responseHeaders(
@@ -104,13 +156,7 @@ final class RouteActionExecutor {
         .isPresent()) {
       return new RoutingDecision.Reject(400, "the rewritten path has the segment . or ..", headers);
     }
-    long maxBodyBytes = 0;
-    for (RouteEntry route : routes) {
-      long limit = route.policy().maxBodyBytes();
-      maxBodyBytes =
-          limit > 0 && (maxBodyBytes == 0 || limit < maxBodyBytes) ? limit : maxBodyBytes;
-    }
     return new RoutingDecision.Forward(
-        backend, changes, forward.timeouts(), forward.affinity(), maxBodyBytes);
+        backend, changes, forward.timeouts(), forward.affinity(), maxBodyBytes(routes));
   }
 }

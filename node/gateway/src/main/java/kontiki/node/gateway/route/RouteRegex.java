@@ -31,7 +31,7 @@ public record RouteRegex(Pattern pattern) {
     return Pattern.quote(text);
   }
 
-  boolean matches(String text) {
+  public boolean matches(String text) {
     return pattern.matches(text);
   }
 

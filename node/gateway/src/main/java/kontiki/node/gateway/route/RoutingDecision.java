@@ -23,7 +23,7 @@ public sealed interface RoutingDecision {
 
   /** Returns the decision for a client that is within its rate limits. */
   default RoutingDecision withinLimit() {
-    return this instanceof Limit first ? first.next : this;
+    return this instanceof Limit first ? first.next.withinLimit() : this;
   }
 
   private static List<HttpModifiers.HeaderChange> join(

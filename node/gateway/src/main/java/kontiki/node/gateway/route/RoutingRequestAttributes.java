@@ -92,12 +92,12 @@ public record RoutingRequestAttributes(
     return requestPath.hasDotSegment();
   }
 
-  /** Returns the first value of a cookie, as sent. */
+  /** Returns the first value of a cookie, as sent. As in nginx, the name may be in any case. */
   Optional<String> cookie(String name) {
     String start = name + "=";
     return Arrays.stream(headers.apply("cookie").orElse("").split("[;,]", -1))
         .map(String::strip)
-        .filter(cookie -> cookie.startsWith(start))
+        .filter(cookie -> cookie.regionMatches(true, 0, start, 0, start.length()))
         .findFirst()
         .map(cookie -> cookie.substring(start.length()));
   }

@@ -101,6 +101,17 @@ final class ForwardedHeaders {
     }
   }
 
+  /** Removes what {@link #set} adds, but ingress-nginx does not send to an auth-url. */
+  static void removeForAuthServer(
+      HttpHeaders received, HttpHeaders sent, ClientConnectionInfo client) {
+    sent.remove(PROTO);
+    for (AsciiString name : List.of(HOST, PORT, SCHEME)) {
+      if (!client.isTrustedProxy() || !received.contains(name)) {
+        sent.remove(name);
+      }
+    }
+  }
+
   /**
    * Removes headers, including spellings with underscores, which many backends treat as hyphens.
    *

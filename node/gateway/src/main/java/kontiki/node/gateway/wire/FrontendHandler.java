@@ -22,6 +22,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -47,13 +49,13 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   private final GatewayContext gateway;
   private final ClientConnectionInfo client;
   private final Supplier<IngressRequestRouter> routers;
+  private final List<Runnable> limitReleases = new ArrayList<>();
   private @Nullable ChannelHandlerContext context;
   private @Nullable HttpRequest request;
   private @Nullable HttpRequest next;
   private @Nullable ProxyExchange exchange;
   private @Nullable IngressRequestAuthenticator authenticator;
   private @Nullable Future<?> closeTimer;
-  private @Nullable Runnable limitRelease;
   private @Nullable Future<?> lastWrite;
   private boolean requestEnded;
   private boolean awaitsContinue;
@@ -202,15 +204,15 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
         authenticator.start();
       }
       case RoutingDecision.Limit first -> {
-        limitRelease =
+        Optional<Runnable> release =
             gateway
                 .rateLimiter()
-                .admit(first.limit(), requestHead.peer().address(), System::nanoTime)
-                .orElse(null);
+                .admit(first.limit(), requestHead.peer().address(), System::nanoTime);
+        release.ifPresent(limitReleases::add);
         apply(
             head,
             requestHead,
-            limitRelease == null
+            release.isEmpty()
                 ? new RoutingDecision.Reject(
                     503, "too many requests from this address", first.headers())
                 : first.next());
@@ -229,10 +231,8 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void releaseLimit() {
-    if (limitRelease != null) {
-      limitRelease.run();
-      limitRelease = null;
-    }
+    limitReleases.forEach(Runnable::run);
+    limitReleases.clear();
   }
 
   private void receive(HttpContent part) {

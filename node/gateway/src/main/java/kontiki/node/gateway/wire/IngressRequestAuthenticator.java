@@ -11,8 +11,11 @@ import java.util.Optional;
 import kontiki.node.gateway.route.HeaderTemplate;
 import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
+import kontiki.node.gateway.route.HttpModifiers.Operation;
+import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.OriginalClient;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
+import kontiki.node.gateway.route.RouteAccessRestrictions.ExternalAuth.Dialect;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RoutingDecision;
 import kontiki.node.gateway.route.RoutingRequestAttributes;
@@ -102,11 +105,15 @@ final class IngressRequestAuthenticator {
   }
 
   private void fail(String cause) {
+    fail(cause, List.of());
+  }
+
+  private void fail(String cause, List<HeaderChange> headers) {
     LOG.info(
         "external authentication failed namespace={} cause=\"{}\"",
         authDecision.namespace(),
         cause);
-    reject(500, "the authentication server failed", List.of());
+    reject(500, "the authentication server failed", headers);
   }
 
   private void authenticateExternally() {
@@ -133,7 +140,11 @@ final class IngressRequestAuthenticator {
                     auth.method(),
                     requestHead.host(),
                     bodilessRequest.uri(),
-                    requestHead.headers())
+                    name ->
+                        requestHead
+                            .headers()
+                            .apply(name)
+                            .filter(_ -> !HttpSyntax.isFramingHeader(name)))
                 .withPeer(
                     new OriginalClient(
                         requestHead.peer().address(), true, requestHead.peer().port()));
@@ -162,6 +173,10 @@ final class IngressRequestAuthenticator {
     HttpRequest head =
         ProxyHeaders.forBackend(bodilessRequest, frontend.client(), requestHead.peer(), changes);
     ForwardedHeaders.countHop(request.headers(), head.headers());
+    if (auth.dialect() != Dialect.DEFAULT
+        && auth.server() instanceof RouteAccessRestrictions.Server.Fixed) {
+      ForwardedHeaders.removeForAuthServer(request.headers(), head.headers(), frontend.client());
+    }
     head.headers()
         .set(
             "x-original-url",
@@ -181,8 +196,15 @@ final class IngressRequestAuthenticator {
 
   private void onAuthResponse(RouteAccessRestrictions.ExternalAuth auth, HttpResponse response) {
     HttpHeaders headers = response.headers();
-    List<HeaderChange> toClient = new ArrayList<>(copies(headers, "set-cookie"));
+    Operation add = auth.dialect() == Dialect.NGINX ? Operation.ADD_ON_SUCCESS : Operation.ADD;
+    List<HeaderChange> toClient = new ArrayList<>();
+    headers
+        .getAll("set-cookie")
+        .forEach(one -> toClient.add(new HeaderChange(add, "set-cookie", one)));
     int status = response.status().code();
+    if (status == 401) {
+      toClient.addAll(copies(headers, "www-authenticate"));
+    }
     if (response.status().codeClass() == HttpStatusClass.SUCCESS) {
       // A client must not supply these headers itself, even if the server sends none.
       ForwardedHeaders.removeAllSpellings(
@@ -195,17 +217,20 @@ final class IngressRequestAuthenticator {
               .next()
               .with(new HttpModifiers(toBackend, toClient, Optional.empty(), Optional.empty())));
     } else if (status == 401 && auth.signIn().isPresent()) {
+      // The redirect stands for the 401, so it gets none of a snippet's headers for a success.
+      List<HeaderChange> own =
+          authDecision.headers().stream()
+              .filter(change -> change.operation() != Operation.ADD_ON_SUCCESS)
+              .toList();
       finish(
-          new RoutingDecision.Redirect(
-                  302, auth.signIn().get().expand(requestHead), authDecision.headers())
+          new RoutingDecision.Redirect(302, auth.signIn().get().expand(requestHead), own)
               .with(HttpModifiers.ofResponse(toClient)));
     } else if (status == 401) {
-      toClient.addAll(copies(headers, "www-authenticate"));
       reject(status, "authentication is required", toClient);
     } else if (status == 403) {
       reject(status, "access is denied", toClient);
     } else {
-      fail("it responded with the status " + status);
+      fail("it responded with the status " + status, toClient);
     }
   }
 

@@ -3,6 +3,7 @@ package kontiki.node.gateway.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,7 @@ class CanaryIngressTest {
           canary-by-header=X-C canary-by-header-pattern=b+c                   | abbcd  |                | 200
           canary-by-header=X-C canary-by-header-pattern=^b                    | abbcd  |                | 0
           canary-by-cookie=c                                                  |        | a=b; c=always  | 200
+          canary-by-cookie=c                                                  |        | C=always       | 200
           canary-by-cookie=c canary-weight=100                                |        | c=never        | 0
           canary-by-cookie=c                                                  |        | cc=always      | 0
           canary-by-cookie=c canary-by-header=X-C                             | never  | c=always       | 0
@@ -125,7 +127,8 @@ class CanaryIngressTest {
     cluster.ingress("a/any", "/any*");
     cluster.ingress("a/closed", "h/closed*", "satisfy=any");
     cluster.ingress("a/path", "h/other*", all);
-    cluster.ingress("a/type", "h/app", all);
+    Ingress exact = cluster.ingress("a/type", "h/app", all);
+    exact.getSpec().getRules().getFirst().getHttp().getPaths().getFirst().setPathType("Exact");
     cluster.ingress("a/bypass", "h/closed*", all);
     cluster.ingress("b/hostless", "/any*", all);
     cluster.ingress("b/foreign", "h/app*", all);

@@ -154,7 +154,8 @@ class IngressTrafficTest {
                   "POST",
                   List.of(),
                   Optional.empty(),
-                  List.of());
+                  List.of(),
+                  RouteAccessRestrictions.ExternalAuth.Dialect.DEFAULT);
           gateway.serve(
               TestRoutes.forwardTo(TestBackendServer.service(app.address())),
               new RoutePolicy(
