@@ -186,7 +186,7 @@ class ContainerClusterTest {
             echo from the host >note
             echo 'services: {web: {image: "app:1", stop_grace_period: 1s, volumes: ["./note:/note:ro"]}}' >compose.yaml
             kontiki compose up --wait
-            kontiki ctl exec -n shop deployment/web -- /busybox cat /note
+            kontiki ctl exec -n shop job/web -- /busybox cat /note
             """)
         .succeeds("^from the host$");
   }

@@ -139,7 +139,7 @@ class SeLinuxTest {
   }
 
   private Result inService(String name, String script) {
-    return cluster.kubectl("exec -n shop deployment/" + name + " -- sh -ec", script);
+    return cluster.kubectl("exec -n shop job/" + name + " -- sh -ec", script);
   }
 
   /** Confined programs can write to a pipe, but not to the files that collect a guest's output. */

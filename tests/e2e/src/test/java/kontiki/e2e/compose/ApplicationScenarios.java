@@ -56,9 +56,7 @@ public abstract class ApplicationScenarios {
     Project counter = Project.fromResources(host, "counter").withVariable("STORAGE_DRIVER", "vfs");
     counter.compose("up --builder buildah").succeeds();
     Poll.within(20, () -> host.curl(counter.url() + "/cgi-bin/count").succeeds("^\\d+ visits$"));
-    cluster
-        .kubectl("exec -n counter deployment/web -- stat -c %u /www/cgi-bin/count")
-        .succeeds("^1000$");
+    cluster.kubectl("exec -n counter job/web -- stat -c %u /www/cgi-bin/count").succeeds("^1000$");
 
     counter.withVariable("UNIT", "hits").compose("up --builder buildah").succeeds();
     Poll.within(20, () -> host.curl(counter.url() + "/cgi-bin/count").succeeds("^[2-9] hits$"));

@@ -213,6 +213,32 @@ class ComposeCommandTest {
   }
 
   @Test
+  void aJobReplacesADeploymentOnlyAfterItsPodsHaveStopped() throws IOException {
+    String yaml = "services: {db: {image: a, platform: linux/none, mem_limit: 2m, %s}}";
+    up(0, yaml.formatted("restart: always, scale: 0"));
+    Path pod = file.resolveSibling("pod.yaml");
+    Files.writeString(
+        pod,
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: old, labels: {compose.kontiki.io/project: %s, compose.kontiki.io/service: db}}
+        spec: {schedulerName: none, automountServiceAccountToken: false, containers: [{name: db, image: a}]}
+        """
+            .formatted(project));
+    run(0, "ctl wait --for=create serviceaccount/default -n " + project);
+    run(0, "ctl create -f " + pod + " -n " + project);
+    assertThat(up(1, yaml.formatted(""), "--wait-timeout=1")).contains("pods did not stop");
+    assertThat(names("deployments,jobs")).isEmpty();
+
+    run(0, "ctl delete pod old -n " + project);
+    assertThat(up(1, yaml.formatted(""), "--wait-timeout=1")).contains("not ready within");
+    assertThat(up(1, yaml.formatted("mem_reservation: 3m"))).contains("is invalid");
+    assertThat(names("deployments,jobs")).containsExactly("job.batch/db");
+    down("");
+  }
+
+  @Test
   void removesOrphansOnlyOnRequest() throws IOException {
     up(0, "services: {a: &a {image: a, scale: 0}, b: *a, c: *a}");
     String yaml = "services: {a: {image: a, scale: 0}, b: {image: b, profiles: [debug]}}";
@@ -233,7 +259,7 @@ class ComposeCommandTest {
         .contains("is invalid");
     assertThat(up(1, yaml.formatted("web: {image: a, user: www}")))
         .contains("compose.yaml:1: user: not supported");
-    assertThat(up(1, yaml.formatted("web: {image: a, restart: no}"), "--strict"))
+    assertThat(up(1, yaml.formatted("web: {image: a, stop_signal: SIGINT}"), "--strict"))
         .contains("--strict does not allow");
     assertThat(up(2, yaml, "--wait-timeout=0")).contains("at least 1");
     assertThat(names("services")).isEmpty();
@@ -255,7 +281,10 @@ class ComposeCommandTest {
   void startRestoresTheReplicasOfARepeatedStop() throws IOException {
     String compose = "compose -f " + file + " -p " + project;
     String replicas = "ctl get deployment web -o jsonpath={.spec.replicas} -n " + project;
-    up(1, "services: {web: {image: a, platform: linux/none}}", "--scale web=2 --wait-timeout=1");
+    up(
+        1,
+        "services: {web: {image: a, restart: always, platform: linux/none}}",
+        "--scale web=2 --wait-timeout=1");
     run(0, compose + " stop");
     run(0, compose + " stop web");
     assertThat(run(0, compose + " ps")).contains("stopped");
@@ -320,7 +349,7 @@ class ComposeCommandTest {
                     + " linux/none}}",
                 "--wait-timeout=1"))
         .contains("web: waiting for db", "error: db: not ready within", "because db failed");
-    assertThat(names("deployments")).containsExactly("deployment.apps/db");
+    assertThat(names("deployments,jobs")).containsExactly("job.batch/db");
     down("");
   }
 }

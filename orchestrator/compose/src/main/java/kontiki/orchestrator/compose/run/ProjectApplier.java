@@ -1,9 +1,12 @@
 package kontiki.orchestrator.compose.run;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
@@ -16,6 +19,7 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
   public void prepare() {
     client.ensureNamespace();
     plans.forEach(plan -> plan.external().forEach(this::checkExternal));
+    plans.forEach(plan -> checkOtherKinds(plan.workload()));
     plans.forEach(plan -> plan.objects().forEach(this::check));
     plans.forEach(new VolumePlacer(client)::check);
     Set<String> external =
@@ -28,7 +32,6 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
         .forEach(client::release);
     // A port that is no longer published must close even if the rollout fails.
     deleteObsolete(List.of(ObjectKind.SERVICE));
-    deleteObsolete(ProjectClient.WORKLOADS);
     plans.forEach(plan -> plan.supporting().forEach(this::apply));
   }
 
@@ -51,17 +54,35 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
     }
   }
 
-  private void check(ProjectObject desired) {
-    ProjectObject live = client.find(desired).orElse(null);
-    if (live != null
-        && live.peer().isEmpty()
+  /** The restart policy decides a workload's kind, so its name must be free among all kinds. */
+  private void checkOtherKinds(ProjectObject workload) {
+    ProjectClient.WORKLOADS.stream()
+        .filter(kind -> kind != workload.kind())
+        .flatMap(kind -> client.find(new ProjectObject(kind, workload.json())).stream())
+        .forEach(this::checkOwner);
+  }
+
+  private void checkOwner(ProjectObject live) {
+    if (live.peer().isEmpty()
         && !live.text("metadata", "labels", ObjectNames.PROJECT_LABEL).equals(client.project())) {
       throw new ComposeException(
           "%s in the namespace %s does not belong to this project; choose another project name with -p"
               .formatted(live.id(), client.namespace()));
     }
+  }
+
+  private void check(ProjectObject desired) {
+    ProjectObject live = client.find(desired).orElse(null);
+    if (live != null) {
+      checkOwner(live);
+    }
     if (live == null || (live.kind() != ObjectKind.PVC && !mustReplace(live, desired))) {
       client.dryRun(desired);
+    } else if (live.kind() == ObjectKind.JOB) {
+      // The Job's pods may be running, so it must not be deleted for an invalid successor.
+      JsonObject successor = desired.json().deepCopy();
+      successor.ensureObject("metadata").put("name", "dry-run-" + ObjectNames.hash(live.name()));
+      client.dryRun(new ProjectObject(ObjectKind.JOB, successor));
     }
   }
 
@@ -87,13 +108,17 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
    * A Job's template and a cluster IP are immutable. As in Compose, a finished Job runs again. A
    * name of the project's own replaces one from a shared network.
    */
-  private static boolean mustReplace(ProjectObject live, ProjectObject desired) {
+  static boolean mustReplace(ProjectObject live, ProjectObject desired) {
     if (!live.peer().isEmpty()) {
       return true;
     }
     if (live.kind() == ObjectKind.JOB) {
-      return live.number("status", "active") == 0
-          || live.number("spec", "completions") != desired.number("spec", "completions")
+      return ServiceStatus.needsNewRun(live)
+          || Stream.of("completions", "backoffLimitPerIndex")
+              .anyMatch(field ->
+                  !Objects.equals(
+                      live.json().integerAt("spec", field),
+                      desired.json().integerAt("spec", field)))
           || !ServiceStatus.templateHash(live).equals(ServiceStatus.templateHash(desired));
     }
     return live.text("spec", "clusterIP").equals("None")

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,9 +15,9 @@ import java.util.stream.Collectors;
 import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ServicePlan;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Starts each service once its dependencies allow it, and waits for all. Used once, by one thread.
@@ -31,11 +32,13 @@ public final class ProjectRollout {
   private final PrintWriter out;
   private final Map<String, ProjectObject> previous = new HashMap<>();
   private final Map<String, Instant> unhealthySince = new HashMap<>();
+  private final Map<String, Instant> readySince = new HashMap<>();
   private final Map<String, String> lastProgress = new HashMap<>();
   private final Set<String> applied = new HashSet<>();
   private final Set<String> scheduled = new HashSet<>();
   private final Set<String> started = new HashSet<>();
   private final Set<String> ready = new HashSet<>();
+  private final Set<String> exited = new HashSet<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
 
   public ProjectRollout(ProjectApplier applier, InstantSource clock, PrintWriter out) {
@@ -76,7 +79,7 @@ public final class ProjectRollout {
       }
       ServiceStatus status = statuses.get(plan.workload().id());
       if (!applied.contains(plan.name())) {
-        startIfPossible(plan, status);
+        startIfPossible(plan, statuses, timedOut);
       } else if (status == null) {
         fail(plan, "another client deleted its " + plan.workload().kind());
       } else {
@@ -86,34 +89,73 @@ public final class ProjectRollout {
     return ready.size() + failures.size() == applier.plans().size();
   }
 
-  private void startIfPossible(ServicePlan plan, @Nullable ServiceStatus existing) {
+  private void startIfPossible(
+      ServicePlan plan, Map<String, ServiceStatus> statuses, boolean timedOut) {
     for (ServicePlan.Dependency dependency : plan.startup().dependencies()) {
       String other = dependency.service();
       if (applier.plans().stream().map(ServicePlan::name).noneMatch(other::equals)) {
         continue;
       }
-      if (failures.containsKey(other)) {
+      boolean met = (dependency.needsReady() ? ready : started).contains(other);
+      boolean neverHealthy = dependency.needsReady() && exited.contains(other);
+      if (neverHealthy || (!met && failures.containsKey(other))) {
         if (dependency.required()) {
-          fail(plan, "not started or updated, because " + other + " failed");
+          fail(
+              plan,
+              "not started or updated, because " + other + (neverHealthy ? " exited" : " failed"));
           return;
         }
-      } else if (!(dependency.needsReady() ? ready : started).contains(other)) {
+      } else if (!met) {
         progress(plan, "waiting for " + other);
         return;
       }
     }
-    if (existing == null && isChoosingNode(plan)) {
+    if (!statuses.containsKey(plan.workload().id()) && isChoosingNode(plan)) {
       progress(plan, "waiting for the node of its volumes");
       return;
     }
-    new VolumePlacer(client).place(plan);
-    if (existing != null && existing.hasFailed()) {
-      // The cause may have been fixed since the last run, so retry without the kubelet's backoff.
-      (existing.isJob() ? List.of(existing.workload()) : existing.failedPods())
-          .forEach(client::delete);
+    if (!removePrevious(plan, statuses.values())) {
+      if (timedOut) {
+        fail(
+            plan,
+            "its previous pods did not stop within --wait-timeout; see 'kontiki ctl problems', then"
+                + " run this command again");
+      } else {
+        progress(plan, "waiting for its previous pods to stop");
+      }
+      return;
     }
+    new VolumePlacer(client).place(plan);
     applier.apply(plan.workload()).ifPresent(old -> previous.put(plan.name(), old));
     applied.add(plan.name());
+  }
+
+  /**
+   * Deletes the service's workload if it cannot be updated in place, and returns whether its pods
+   * have stopped. Until then, a new pod could use the same files.
+   */
+  private boolean removePrevious(ServicePlan plan, Collection<ServiceStatus> statuses) {
+    boolean kept = false;
+    for (ServiceStatus status : statuses) {
+      ProjectObject live = status.workload();
+      if (!live.name().equals(plan.name())) {
+        continue;
+      }
+      if (live.kind() != plan.workload().kind()
+          || (status.isJob()
+              && (status.hasFailed() || ProjectApplier.mustReplace(live, plan.workload())))) {
+        client.delete(live);
+      } else {
+        // The cause may have been fixed since the last run, so retry without the kubelet's backoff.
+        status.failedPods().forEach(client::delete);
+        kept = true;
+      }
+    }
+    return kept
+        || client
+            .list(ObjectKind.POD, ObjectNames.selector(client.project(), List.of(plan.name())))
+            .stream()
+            .allMatch(pod -> pod.text("status", "phase").matches("Succeeded|Failed"));
   }
 
   /** Pods that wait for new volumes at the same time could get them on different nodes. */
@@ -139,9 +181,19 @@ public final class ProjectRollout {
     if (status.hasStarted()) {
       started.add(plan.name());
     }
+    if (status.hasExited()) {
+      exited.add(plan.name());
+    }
     if (status.isReady()) {
-      ready.add(plan.name());
-    } else if (status.hasRejectedPods() && status.workload().kind() == ObjectKind.DEPLOYMENT) {
+      Instant since = readySince.computeIfAbsent(plan.name(), _ -> clock.instant());
+      Duration minimum = ServiceStatus.minReady(status.workload()).orElse(Duration.ZERO);
+      if (status.hasExited() || !clock.instant().isBefore(since.plus(minimum))) {
+        ready.add(plan.name());
+      }
+      return;
+    }
+    readySince.remove(plan.name());
+    if (status.hasRejectedPods() && status.workload().kind() == ObjectKind.DEPLOYMENT) {
       fail(plan, status.describe() + stopCreatingPods(plan));
     } else if (status.hasFailed()) {
       fail(plan, status.describe() + rollBack(plan));

@@ -1,7 +1,10 @@
 package kontiki.orchestrator.compose.run;
 
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -31,7 +34,13 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
 
   static List<ServiceStatus> list(ProjectClient client) {
     List<ProjectObject> workloads = client.list(ProjectClient.WORKLOADS);
-    List<ProjectObject> pods = client.list(ObjectKind.POD);
+    List<ProjectObject> pods =
+        client.list(ObjectKind.POD).stream()
+            .sorted(
+                Comparator.comparing(
+                        (ProjectObject pod) -> pod.text("metadata", "creationTimestamp"))
+                    .reversed())
+            .toList();
     return workloads.stream()
         .map(workload ->
             new ServiceStatus(
@@ -60,6 +69,34 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
         .anyMatch(type -> job.condition(type, "True").isPresent());
   }
 
+  /** Returns whether a Job is stopped or has a replica that has exited for good. */
+  static boolean needsNewRun(ProjectObject job) {
+    return ServiceStopper.isStopped(job)
+        || isFinished(job)
+        || (minReady(job).isPresent() && job.number("status", "succeeded") > 0)
+        || hasFailedReplica(job);
+  }
+
+  private static boolean hasFailedReplica(ProjectObject job) {
+    return !job.text("status", "failedIndexes").isEmpty();
+  }
+
+  /** Returns how long a Job's pods must be ready, or empty if they must complete instead. */
+  static Optional<Duration> minReady(ProjectObject job) {
+    return Optional.of(job.text("metadata", "annotations", ObjectNames.MIN_READY_ANNOTATION))
+        .filter(seconds -> seconds.matches("[0-9]{1,9}"))
+        .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+  }
+
+  private boolean runsToCompletion() {
+    return isJob() && minReady(workload).isEmpty();
+  }
+
+  /** Returns whether all replicas of a service that could have kept running have exited with 0. */
+  boolean hasExited() {
+    return isJob() && !runsToCompletion() && workload.number("status", "succeeded") >= desired();
+  }
+
   boolean isJob() {
     return workload.kind() == ObjectKind.JOB;
   }
@@ -71,20 +108,32 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
   }
 
   long readyPods() {
-    return isJob()
+    return runsToCompletion()
         ? workload.number("status", "succeeded")
-        : pods.stream().filter(pod -> pod.condition("Ready", "True").isPresent()).count();
+        : pods.stream()
+            .filter(pod -> pod.text("metadata", "deletionTimestamp").isEmpty())
+            .filter(pod -> pod.condition("Ready", "True").isPresent())
+            .count();
   }
 
   boolean hasStarted() {
     return isReady()
-        || pods.stream().anyMatch(pod -> pod.text("status", "phase").matches("Running|Succeeded"));
+        || pods.stream().anyMatch(pod -> pod.text("status", "phase").matches("Running|Succeeded"))
+        || pods.stream()
+            .flatMap(pod -> pod.objects("status", "containerStatuses").stream())
+            .anyMatch(container ->
+                container
+                    .stringOrEmpty("state", "terminated", "reason")
+                    .matches("Error|OOMKilled"));
   }
 
-  /** Returns whether the rollout has finished, or the Job has completed. */
+  /** Returns whether every replica is up to date and ready, or has exited with 0 for good. */
   boolean isReady() {
-    if (isJob()) {
+    if (runsToCompletion()) {
       return workload.condition("Complete", "True").isPresent();
+    }
+    if (isJob()) {
+      return readyPods() + workload.number("status", "succeeded") >= desired();
     }
     Stream<String> fields =
         workload.kind() == ObjectKind.DAEMON_SET
@@ -98,12 +147,14 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
 
   /** Returns whether waiting longer is unlikely to help. */
   boolean hasFailed() {
-    return workload.condition("Failed", "True").isPresent() || !failedPods().isEmpty();
+    return workload.condition("Failed", "True").isPresent()
+        || hasFailedReplica(workload)
+        || !failedPods().isEmpty();
   }
 
   List<ProjectObject> failedPods() {
     return pods.stream()
-        .filter(pod -> isRejected(pod) || containers(pod).anyMatch(ServiceStatus::isFailing))
+        .filter(pod -> isRejected(pod) || containers(pod).anyMatch(this::isFailing))
         .toList();
   }
 
@@ -115,9 +166,10 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
     return REJECTION_REASONS.contains(pod.text("status", "reason"));
   }
 
-  private static boolean isFailing(JsonObject container) {
+  private boolean isFailing(JsonObject container) {
     return FATAL_REASONS.contains(waitingReason(container))
-        || (container.integer("restartCount", 0) >= MAX_RESTARTS
+        || (!runsToCompletion()
+            && container.integer("restartCount", 0) >= MAX_RESTARTS
             && !container.bool("ready")
             && container.at("state", "running") == null);
   }
@@ -127,7 +179,9 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
     return pods.stream()
         .flatMap(pod -> pod.objects("status", "containerStatuses").stream())
         .filter(container ->
-            !isJob() && !container.bool("ready") && container.at("state", "running") != null)
+            !runsToCompletion()
+                && !container.bool("ready")
+                && container.at("state", "running") != null)
         .map(container -> container.string("containerID", ""))
         .toList();
   }
@@ -137,7 +191,7 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
       return "stopped";
     }
     if (isReady()) {
-      return isJob() ? "completed" : "ready";
+      return runsToCompletion() ? "completed" : hasExited() ? "exited with code 0" : "ready";
     }
     Stream<String> conditions =
         Stream.concat(
@@ -150,7 +204,8 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
                 .map(pod -> pod.text("status", "message")),
             pods.stream().flatMap(ServiceStatus::containers).map(this::problem),
             conditions,
-            pods.stream().map(pod -> pod.text("status", "message")))
+            pods.stream().map(pod -> pod.text("status", "message")),
+            workload.condition("Failed", "True").stream().map(_ -> "exited, and its pod is gone"))
         .flatMap(messages -> messages)
         .filter(message -> !message.isEmpty())
         .findFirst()
@@ -170,9 +225,7 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
       String message = container.stringAt("state", "waiting", "message");
       problem = message == null ? "" : reason + ": " + message;
     } else if (exit.integer("exitCode", 0) == 0) {
-      return copiesFiles || isJob()
-          ? ""
-          : "exited with code 0; to run it once, set deploy.mode to replicated-job";
+      return copiesFiles || isJob() ? "" : "exited with code 0; to run it once, set restart to no";
     } else {
       problem =
           "exited with code %d (%s) %s"

@@ -66,9 +66,7 @@ public record ServiceStopper(ProjectClient client) {
   /** As in Docker, a Job that has finished runs again. */
   void start(ProjectObject workload) {
     if (workload.kind() == ObjectKind.JOB) {
-      if (isStopped(workload)
-          || ServiceStatus.isFinished(workload)
-          || client.find(workload).isEmpty()) {
+      if (ServiceStatus.needsNewRun(workload) || client.find(workload).isEmpty()) {
         client.delete(workload);
         client.apply(newRun(workload));
       }

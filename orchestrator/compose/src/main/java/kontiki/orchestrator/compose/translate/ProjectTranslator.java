@@ -74,7 +74,6 @@ public final class ProjectTranslator {
             .map(key -> new ServiceContext(project, key, options, diagnostics, size))
             .toList();
     services.forEach(service -> plans.add(service(service, serviceOwners, groups)));
-    WorkloadTranslator.warnOfDefaultRestart(services, diagnostics);
     return plans;
   }
 

@@ -30,20 +30,33 @@ record ServiceContext(
     return get("deploy", "replicas").or(get("scale")).integer(1);
   }
 
-  ObjectKind workloadKind() {
-    boolean awaited =
-        project.allServices().entries().values().stream()
+  /** Returns whether the service is ready only once it has exited successfully. */
+  boolean runsToCompletion() {
+    return get("deploy", "mode").is("replicated-job")
+        || project.allServices().entries().values().stream()
             .anyMatch(other ->
                 other.get("depends_on", key, "condition").is("service_completed_successfully"));
-    if (awaited || get("deploy", "mode").is("replicated-job")) {
+  }
+
+  /** Only a Job lets a container stay exited. A Job with no replicas would count as complete. */
+  ObjectKind workloadKind() {
+    boolean global = get("deploy", "mode").is("global");
+    boolean staysExited =
+        switch (RestartPolicy.of(this).condition()) {
+          case NEVER -> true;
+          // A Job has no rolling update, and cannot run on each node.
+          case ON_FAILURE -> !global && !get("deploy", "update_config").isSet();
+          case ALWAYS -> false;
+        };
+    if (runsToCompletion() || (staysExited && replicas() > 0)) {
       return ObjectKind.JOB;
     }
-    return get("deploy", "mode").is("global") ? ObjectKind.DAEMON_SET : ObjectKind.DEPLOYMENT;
+    return global ? ObjectKind.DAEMON_SET : ObjectKind.DEPLOYMENT;
   }
 
   /** Returns whether several pods can serve at once, at least during an update. */
   boolean isReplicated() {
-    return workloadKind() != ObjectKind.JOB
+    return !runsToCompletion()
         && (replicas() > 1
             || get("deploy", "mode").is("global")
             || get("deploy", "update_config").isSet());

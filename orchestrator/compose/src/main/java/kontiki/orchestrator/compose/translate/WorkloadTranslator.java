@@ -1,9 +1,7 @@
 package kontiki.orchestrator.compose.translate;
 
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
 /** Wraps a pod spec in a Deployment, DaemonSet or Job. */
@@ -13,6 +11,7 @@ final class WorkloadTranslator {
 
   private static final long PROGRESS_DEADLINE_SECONDS = 600;
   private static final long DEFAULT_JOB_RETRIES = 6;
+  private static final long UNLIMITED = Integer.MAX_VALUE;
 
   private WorkloadTranslator() {}
 
@@ -20,7 +19,12 @@ final class WorkloadTranslator {
     ObjectKind kind = service.workloadKind();
     ComposeNode mode = service.get("deploy", "mode");
     if (mode.text().startsWith("global") && kind != ObjectKind.DAEMON_SET) {
-      service.diagnostics().refuse(mode, "a Job cannot run once on each node; use replicated-job");
+      service
+          .diagnostics()
+          .refuse(
+              mode,
+              "a Job cannot run once on each node; use replicated-job, or a global service that"
+                  + " always restarts");
     }
     JsonObject spec = kind == ObjectKind.JOB ? jobSpec(service, pod) : longRunningSpec(service);
     JsonObject podLabels = NetworkPolicyTranslator.podLabels(service);
@@ -49,6 +53,9 @@ final class WorkloadTranslator {
     ProjectObject workload =
         service.newObject(kind, service.name(), "spec", spec.put("template", template));
     service.annotate(workload.json(), service.get("deploy", "labels"));
+    if (kind == ObjectKind.JOB && !service.runsToCompletion()) {
+      markAsServer(service, workload);
+    }
     if (service.isOneOff()) {
       workload
           .json()
@@ -68,70 +75,62 @@ final class WorkloadTranslator {
                 .getOrDefault(service.project().image(service.key()), ""));
   }
 
-  /** Docker Compose does not restart a container by default. Swarm does, as a Deployment does. */
-  static void warnOfDefaultRestart(List<ServiceContext> services, Diagnostics diagnostics) {
-    List<ServiceContext> affected =
-        services.stream()
-            .filter(service ->
-                service.workloadKind() != ObjectKind.JOB
-                    && !restartPolicy(service).isSet()
-                    && !isForSwarm(service))
-            .toList();
-    if (!affected.isEmpty()) {
-      diagnostics.warn(
-          affected.getFirst().get(),
-          "a service with no restart policy is restarted whenever it exits, unlike in Docker; set"
-              + " 'restart: unless-stopped', or deploy.mode to replicated-job to run it once, for: "
-              + affected.stream().map(ServiceContext::key).collect(Collectors.joining(", ")));
-    }
-  }
-
-  private static boolean isForSwarm(ServiceContext service) {
-    return !service.get("deploy", "placement").entries().isEmpty()
-        || Stream.of("mode", "endpoint_mode", "update_config", "restart_policy")
-            .anyMatch(key -> service.get("deploy", key).isSet());
-  }
-
-  private static ComposeNode restartPolicy(ServiceContext service) {
-    ComposeNode policy =
-        service.get("deploy", "restart_policy", "condition").or(service.get("restart"));
-    if (!policy
-        .text("no")
-        .matches("no|none|false|always|any|unless-stopped|on-failure(:[0-9]{1,9})?")) {
-      throw policy.error("expected no, always, unless-stopped or on-failure[:RETRIES]");
-    }
-    return policy;
-  }
-
   private static JsonObject jobSpec(ServiceContext service, JsonObject pod) {
     service
         .diagnostics()
         .ignore(service.get("deploy", "update_config"), "a Job has no rolling update");
-    String[] policy = restartPolicy(service).text("no").split(":", 2);
-    long retries = policy[0].matches("no|none|false") ? 0 : DEFAULT_JOB_RETRIES;
-    pod.put("restartPolicy", "Never");
-    return JsonObject.of(
-        "completions",
-        service.replicas(),
-        "parallelism",
-        service.replicas(),
-        "backoffLimit",
-        service
-            .get("deploy", "restart_policy", "max_attempts")
-            .integer(policy.length == 2 ? Long.parseLong(policy[1]) : retries));
+    RestartPolicy policy = RestartPolicy.of(service);
+    long retries =
+        switch (policy.condition()) {
+          case NEVER -> 0;
+          case ON_FAILURE -> policy.maxRetries() > 0 ? policy.maxRetries() : UNLIMITED;
+          case ALWAYS -> policy.maxRetries() > 0 ? policy.maxRetries() : DEFAULT_JOB_RETRIES;
+        };
+    // With OnFailure and a limit, the Job controller would kill the last attempt when it starts.
+    pod.put("restartPolicy", retries == UNLIMITED ? "OnFailure" : "Never");
+    JsonObject spec =
+        JsonObject.of(
+            "completions",
+            service.replicas(),
+            "parallelism",
+            service.replicas(),
+            "podReplacementPolicy",
+            "Failed");
+    if (retries == UNLIMITED || service.replicas() == 1 || service.runsToCompletion()) {
+      return spec.put("backoffLimit", retries);
+    }
+    // One replica's failure must not stop the others. Indexed pods get a hostname of their own.
+    if (pod.has("hostname")) {
+      pod.put("hostnameOverride", pod.get("hostname"));
+    }
+    return spec.put("completionMode", "Indexed").put("backoffLimitPerIndex", retries);
+  }
+
+  /** Marks a Job whose container may be a server that never exits. */
+  private static void markAsServer(ServiceContext service, ProjectObject job) {
+    JsonObject annotations = job.json().ensureObject("metadata").ensureObject("annotations");
+    annotations.put(ObjectNames.MIN_READY_ANNOTATION, String.valueOf(minRunningSeconds(service)));
+    if (!RestartPolicy.of(service).runsAtMostOnce()) {
+      annotations.put(ComposeMetadata.REPLACE_DISRUPTED_PODS, "true");
+    }
+  }
+
+  private static long minRunningSeconds(ServiceContext service) {
+    return ContainerTranslator.hasTest(service.get("healthcheck")) ? 0 : MIN_RUNNING_SECONDS;
   }
 
   private static JsonObject longRunningSpec(ServiceContext service) {
     Diagnostics diagnostics = service.diagnostics();
-    ComposeNode policy = restartPolicy(service);
-    if (!policy.text().matches("always|any|unless-stopped")) {
+    RestartPolicy policy = RestartPolicy.of(service);
+    if (policy.condition() != RestartPolicy.Condition.ALWAYS && service.replicas() > 0) {
       diagnostics.ignore(
-          policy,
-          "the container is restarted whenever it exits; to run it once, set deploy.mode to"
-              + " replicated-job");
+          policy.key(),
+          "a service that is global or has an update_config is restarted whenever it exits");
+    } else if (policy.condition() == RestartPolicy.Condition.ALWAYS) {
+      diagnostics.ignore(
+          service.get("deploy", "restart_policy", "max_attempts"),
+          "only the condition on-failure limits the retries");
     }
-    diagnostics.ignore(
-        service.get("deploy", "restart_policy", "max_attempts"), "only a Job limits its retries");
     ComposeNode update = service.get("deploy", "update_config");
     if (update.get("failure_action").is("continue")) {
       diagnostics.ignore(
@@ -140,12 +139,7 @@ final class WorkloadTranslator {
     long minReadySeconds =
         Math.max(
             update.get("delay").seconds(0),
-            update
-                .get("monitor")
-                .seconds(
-                    ContainerTranslator.hasTest(service.get("healthcheck"))
-                        ? 0
-                        : MIN_RUNNING_SECONDS));
+            update.get("monitor").seconds(minRunningSeconds(service)));
     JsonObject spec =
         JsonObject.of(
             "selector",

@@ -217,9 +217,10 @@ class ProjectTranslatorTest {
       delimiter = '|',
       textBlock =
           """
-          scale: 1                                                     | 1
-          restart: no                                                  | 1
-          deploy: {resources: {limits: {cpus: 1}}}                     | 1
+          scale: 1                                                     | 0
+          restart: no                                                  | 0
+          restart: on-failure, deploy: {mode: global}                  | 1
+          deploy: {resources: {limits: {cpus: 1}}}                     | 0
           restart: unless-stopped                                      | 0
           deploy: {mode: replicated-job}                               | 0
           deploy: {update_config: {order: start-first}}                | 0
@@ -272,7 +273,7 @@ class ProjectTranslatorTest {
   void keepsTheReadyPodsOfTheFirstRelease() throws IOException {
     String released = "3935795d";
     project.web(
-        "volumes: ['a:/a', 'b:/b', /cache], sysctls: [net.b=1, net.a=1]",
+        "restart: always, volumes: ['a:/a', 'b:/b', /cache], sysctls: [net.b=1, net.a=1]",
         "volumes: {a: {}, b: {}}");
     assertThat(text(translate(new LiveState(Map.of(), Set.of(released))).getFirst()))
         .contains("template-hash:" + released, "claimName:a")

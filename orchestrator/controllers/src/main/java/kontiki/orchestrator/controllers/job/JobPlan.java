@@ -1,5 +1,6 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
 import static kontiki.orchestrator.controllers.OptionalFields.orZero;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -12,8 +13,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 
@@ -34,11 +38,16 @@ record JobPlan(
    */
   static JobPlan decide(
       Job job, List<Pod> pods, boolean expectationsSatisfied, Duration backoff, Instant now) {
-    JobState state = new JobState(job, pods);
+    Map<Boolean, List<Pod>> byDisruption =
+        pods.stream().collect(Collectors.partitioningBy(pod -> isDisrupted(job, pod)));
+    JobState state = new JobState(job, byDisruption.getOrDefault(false, List.of()));
     Optional<JobOutcome> outcome = JobOutcome.decide(state, expectationsSatisfied, now);
     JobPodAccounting tracking = JobPodAccounting.of(state, outcome);
     JobScalePlan scale = scale(state, outcome, expectationsSatisfied, backoff, now);
     List<Pod> release = new ArrayList<>(tracking.release());
+    byDisruption.getOrDefault(true, List.of()).stream()
+        .filter(JobPods::isTracked)
+        .forEach(release::add);
     if (outcome.isEmpty()) {
       // Surplus pods count as neither succeeded nor failed.
       scale.delete().stream().filter(JobPods::isTracked).forEach(release::add);
@@ -67,6 +76,16 @@ record JobPlan(
             .flatMap(Optional::stream)
             .min(Duration::compareTo);
     return new JobPlan(status, release, scale, requeueAfter);
+  }
+
+  /** Returns whether a pod was stopped from outside, and its Job asks not to count such pods. */
+  private static boolean isDisrupted(Job job, Pod pod) {
+    return "true".equals(annotations(job).get(ComposeMetadata.REPLACE_DISRUPTED_PODS))
+        && Pods.isFinished(pod)
+        && (Pods.isTerminating(pod)
+            || Pods.condition(pod, "DisruptionTarget")
+                .filter(one -> "True".equals(one.getStatus()))
+                .isPresent());
   }
 
   private static JobScalePlan scale(

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Timestamps;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +133,43 @@ class JobPlanTest {
     assertThat(decide(job, done, runs).scale().create()).hasSize(1);
     assertThat(JobPlan.decide(job, List.of(done, runs), false, Duration.ZERO, NOW).scale())
         .isEqualTo(JobScalePlan.NONE);
+  }
+
+  @Test
+  void replacesADeletedPodOfAComposeServiceOnceItHasStopped() {
+    Job plain =
+        job(s -> s.withCompletions(1).withBackoffLimit(0).withPodReplacementPolicy("Failed"));
+    Job service =
+        new JobBuilder(plain)
+            .editMetadata()
+            .addToAnnotations(ComposeMetadata.REPLACE_DISRUPTED_PODS, "true")
+            .endMetadata()
+            .build();
+    for (String phase : List.of("Running", "Succeeded", "Failed")) {
+      Pod deleted =
+          pod("a", phase)
+              .editMetadata()
+              .withDeletionTimestamp(Timestamps.format(NOW.minusSeconds(60)))
+              .endMetadata()
+              .build();
+      int stopped = phase.equals("Running") ? 0 : 1;
+      JobPlan plan = decide(service, deleted);
+      assertThat(conditions(plan)).isEmpty();
+      assertThat(plan.scale().create()).hasSize(stopped);
+      assertThat(plan.release()).hasSize(stopped);
+      assertThat(decide(plain, deleted).scale().create()).isEmpty();
+      assertThat(decide(service, pod("a", phase).build()).scale().create()).isEmpty();
+    }
+    Pod evicted =
+        pod("a", "Failed")
+            .editStatus()
+            .addNewCondition()
+            .withType("DisruptionTarget")
+            .withStatus("True")
+            .endCondition()
+            .endStatus()
+            .build();
+    assertThat(decide(service, evicted).scale().create()).hasSize(1);
   }
 
   @Test
