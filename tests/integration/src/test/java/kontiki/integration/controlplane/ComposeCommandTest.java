@@ -213,6 +213,23 @@ class ComposeCommandTest {
   }
 
   @Test
+  void aChangedVariableReplacesItsSecretAndTheOldRevision() throws IOException {
+    String yaml = "services: {db: {image: a, scale: 0, environment: [UNUSED=, PASSWORD=%s]}}";
+    String generation = "ctl get deployment db -o jsonpath={.metadata.generation} -n " + project;
+    up(0, yaml.formatted("first-word"));
+    up(0, yaml.formatted("first-word"));
+    assertThat(run(0, generation)).isEqualToIgnoringNewLines("1");
+    List<String> revisions = names("replicasets");
+
+    up(0, yaml.formatted("second-word"));
+    assertThat(run(0, generation)).isEqualToIgnoringNewLines("2");
+    assertThat(names("secrets")).containsExactly("secret/db.environment.2");
+    assertThat(names("replicasets")).hasSize(1).isNotEqualTo(revisions);
+    assertThat(run(0, "ctl get deployments,replicasets -o yaml -n " + project))
+        .doesNotContain("-word");
+  }
+
+  @Test
   void aJobReplacesADeploymentOnlyAfterItsPodsHaveStopped() throws IOException {
     String yaml = "services: {db: {image: a, platform: linux/none, mem_limit: 2m, %s}}";
     up(0, yaml.formatted("restart: always, scale: 0"));

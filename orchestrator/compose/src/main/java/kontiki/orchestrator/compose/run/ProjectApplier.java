@@ -1,6 +1,7 @@
 package kontiki.orchestrator.compose.run;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +38,31 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
 
   /** Deletes what only the previous pods used. Call it after a successful rollout. */
   public void prune() {
+    Map<String, Set<String>> used =
+        plans.stream()
+            .collect(
+                Collectors.toMap(ServicePlan::name, plan -> secretsAndConfigs(plan.workload())));
+    // Such a revision cannot start without its objects, or shows what is now in a Secret.
+    client.list(ObjectKind.REPLICA_SET).stream()
+        .filter(old -> old.number("spec", "replicas") == 0 && used.containsKey(old.service()))
+        .filter(old -> !secretsAndConfigs(old).equals(used.get(old.service())))
+        .forEach(client::delete);
     deleteObsolete(ProjectRemover.POD_DEPENDENCIES);
+  }
+
+  private static Set<String> secretsAndConfigs(ProjectObject workload) {
+    JsonObject pod = workload.json().objectOrEmpty("spec", "template", "spec");
+    Stream<String> ofVariables =
+        pod.objects("containers").stream()
+            .flatMap(container -> container.objects("env").stream())
+            .map(variable -> variable.stringOrEmpty("valueFrom", "secretKeyRef", "name"));
+    Stream<String> ofVolumes =
+        pod.objects("volumes").stream()
+            .map(volume ->
+                volume.stringOrEmpty("secret", "secretName")
+                    + volume.stringOrEmpty("configMap", "name"))
+            .filter(name -> !name.isEmpty());
+    return Stream.concat(ofVariables, ofVolumes).collect(Collectors.toSet());
   }
 
   private void checkExternal(ProjectObject object) {

@@ -82,7 +82,7 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
         revisions.merge(workload.name(), 1L, Long::sum);
       }
     }
-    return new ProjectTranslator.LiveState(revisions, ready);
+    return new ProjectTranslator.LiveState(revisions, ready, list(ObjectKind.SECRET));
   }
 
   Optional<ProjectObject> find(ProjectObject object) {

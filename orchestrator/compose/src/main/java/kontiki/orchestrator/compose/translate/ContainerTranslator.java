@@ -4,12 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
-/** Translates a service's image, command, environment, health check and resources. */
+/** Translates a service's image, command, health check and resources. */
 final class ContainerTranslator {
   private static final long DEFAULT_CHECK_SECONDS = 30;
   private static final long DEFAULT_RETRIES = 3;
@@ -26,18 +24,6 @@ final class ContainerTranslator {
             "imagePullPolicy",
             pullPolicy(service));
     addCommand(service, container);
-    new TreeMap<>(service.get("environment").entries())
-        .forEach((name, value) -> {
-          if (!Names.relaxedEnvVarName(name).isEmpty()) {
-            service
-                .diagnostics()
-                .refuse(value, "a variable name must consist of printable ASCII characters");
-          } else if (value.isSet()) {
-            container
-                .ensureList("env")
-                .add(JsonObject.of("name", name, "value", escape(value.text())));
-          }
-        });
     copy(service.get("working_dir"), container, "workingDir");
     copy(service.get("stdin_open"), container, "stdin");
     copy(service.get("tty"), container, "tty");

@@ -10,6 +10,7 @@ public enum ObjectKind {
   NETWORK_POLICY("networking.k8s.io/v1", "NetworkPolicy", "networkpolicies"),
   SERVICE("v1", "Service", "services"),
   DEPLOYMENT("apps/v1", "Deployment", "deployments"),
+  REPLICA_SET("apps/v1", "ReplicaSet", "replicasets"),
   DAEMON_SET("apps/v1", "DaemonSet", "daemonsets"),
   JOB("batch/v1", "Job", "jobs"),
   POD("v1", "Pod", "pods");

@@ -34,9 +34,11 @@ public final class ProjectTranslator {
    *
    * @param revisions a number by workload name, whose change replaces the pods
    * @param readyTemplates the template hashes of the workloads that have a ready pod
+   * @param secrets the project's Secrets, which keep their names while their data is unchanged
    */
-  public record LiveState(Map<String, Long> revisions, Set<String> readyTemplates) {
-    public static final LiveState NONE = new LiveState(Map.of(), Set.of());
+  public record LiveState(
+      Map<String, Long> revisions, Set<String> readyTemplates, List<ProjectObject> secrets) {
+    public static final LiveState NONE = new LiveState(Map.of(), Set.of(), List.of());
   }
 
   /** How the pods get the files of bind mounts. */
@@ -98,6 +100,7 @@ public final class ProjectTranslator {
     PortTranslator ports = new PortTranslator(service, serviceOwners);
     ports.translate(container);
     List<ProjectObject> supporting = new ArrayList<>(volumes.objects());
+    EnvironmentTranslator.translate(service, container, supporting).ifPresent(supporting::add);
     NetworkPolicyTranslator.translate(service, ports.publicPorts()).ifPresent(supporting::add);
     supporting.addAll(ports.services());
     warnOfMissingChecks(service);

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -211,7 +210,7 @@ final class VolumeTranslator {
       diagnostics.refuse(
           key, "a copied directory cannot contain another mount; put the files in the image");
     }
-    String name = addContent(ObjectKind.SECRET, "files", "data", files.data()).name();
+    String name = addContent("files", files.data()).name();
     JsonObject mount =
         mount(key, target, "secret", JsonObject.of("secretName", name, "items", files.items()))
             .put("readOnly", true);
@@ -257,22 +256,15 @@ final class VolumeTranslator {
     String key = reference.get("source").text();
     ComposeNode resource = service.project().model().get(section, key);
     String name = objectName(service.project(), section, key);
-    boolean secret = kind == ObjectKind.SECRET;
+    // A config often contains passwords too, so only an external one is a ConfigMap.
+    boolean secret = kind == ObjectKind.SECRET || !resource.get("external").isTrue();
     ProjectObject object;
     if (resource.get("external").isTrue()) {
       object = service.newObject(kind, name, "data", new JsonObject());
       external.add(object);
     } else {
-      byte[] bytes = content(resource);
-      String text = new String(bytes, UTF_8);
-      boolean plain = !secret && Arrays.equals(bytes, text.getBytes(UTF_8));
-      object =
-          addContent(
-              kind,
-              name,
-              secret || plain ? "data" : "binaryData",
-              JsonObject.of(
-                  CopiedFiles.KEY, plain ? text : Base64.getEncoder().encodeToString(bytes)));
+      String encoded = Base64.getEncoder().encodeToString(content(resource));
+      object = addContent(name, JsonObject.of(CopiedFiles.KEY, encoded));
       service.annotate(object.json(), resource.get("labels"));
     }
     JsonObject item =
@@ -314,15 +306,8 @@ final class VolumeTranslator {
     return text.getBytes(UTF_8);
   }
 
-  /** The name depends on the content, so a change replaces the pods and can be rolled back. */
-  private ProjectObject addContent(ObjectKind kind, String name, String field, JsonObject data) {
-    String prefix = service.name() + "." + ObjectNames.dnsLabel(name);
-    ProjectObject object =
-        service.newObject(
-            kind,
-            prefix + "-" + ObjectNames.hash(service.project().name() + prefix + data),
-            field,
-            data);
+  private ProjectObject addContent(String name, JsonObject data) {
+    ProjectObject object = ServiceSecrets.create(service, name, data, objects);
     objects.add(object);
     return object;
   }

@@ -150,7 +150,8 @@ final class WorkloadTranslator {
       diagnostics.ignore(
           service.get("deploy", "replicas").or(service.get("scale")),
           "a global service has one pod on each node");
-      return spec.put("updateStrategy", rollingUpdate(update));
+      // An old revision may show passwords, and a project's users may not delete its revisions.
+      return spec.put("updateStrategy", rollingUpdate(update)).put("revisionHistoryLimit", 0);
     }
     // A rolling update starts a new pod while the old one is still terminating, so two instances of
     // a database would use the same files.

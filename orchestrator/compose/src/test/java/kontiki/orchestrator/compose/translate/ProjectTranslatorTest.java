@@ -275,10 +275,13 @@ class ProjectTranslatorTest {
     project.web(
         "restart: always, volumes: ['a:/a', 'b:/b', /cache], sysctls: [net.b=1, net.a=1]",
         "volumes: {a: {}, b: {}}");
-    assertThat(text(translate(new LiveState(Map.of(), Set.of(released))).getFirst()))
+    assertThat(text(translate(new LiveState(Map.of(), Set.of(released), List.of())).getFirst()))
         .contains("template-hash:" + released, "claimName:a")
         .doesNotContain("podAffinity", "ping_group_range");
-    assertThat(text(translate(new LiveState(Map.of("web", 1L), Set.of(released))).getFirst()))
+    assertThat(
+            text(
+                translate(new LiveState(Map.of("web", 1L), Set.of(released), List.of()))
+                    .getFirst()))
         .contains("claimName:a", "podAffinity", "ping_group_range")
         .doesNotContain(released);
   }
