@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.settings.KubeletConfig;
+import kontiki.orchestrator.client.ComposeMetadata;
 
 /**
  * The content of a pod's resolv.conf according to its DNS policy (docs: "DNS for Services and
@@ -44,6 +45,7 @@ public record PodDnsSettings(DNSConfig config, List<String> warnings) {
       config
           .clear()
           .addAllServers(kubelet.clusterDns())
+          .addAllSearches(ComposeMetadata.searchDomains(pod, domain))
           .addAllSearches(List.of(own, "svc." + domain, domain))
           .addAllSearches(nodeSearches)
           .addOptions("ndots:5");

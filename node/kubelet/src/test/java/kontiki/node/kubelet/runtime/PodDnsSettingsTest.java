@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.orchestrator.client.ComposeMetadata;
 import org.junit.jupiter.api.Test;
 
 class PodDnsSettingsTest {
@@ -59,6 +60,18 @@ class PodDnsSettingsTest {
 
   private static DNSConfig of(String policy, boolean hostNetwork) {
     return settings(pod(policy, hostNetwork).build(), "10.96.0.10").config();
+  }
+
+  @Test
+  void aComposePodSearchesTheAliasesOfItsOwnNamespaceFirst() {
+    Pod pod =
+        pod("ClusterFirst", false)
+            .editMetadata()
+            .addToLabels(ComposeMetadata.PROJECT, "other")
+            .endMetadata()
+            .build();
+    assertThat(settings(pod, "10.96.0.10").config().getSearchesList())
+        .startsWith("team.alias.cluster.local", "team.svc.cluster.local");
   }
 
   @Test

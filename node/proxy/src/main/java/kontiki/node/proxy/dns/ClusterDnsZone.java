@@ -3,10 +3,12 @@ package kontiki.node.proxy.dns;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import kontiki.node.proxy.dns.DnsRecordData.Address;
 import kontiki.node.proxy.dns.DnsRecordData.Cname;
@@ -17,6 +19,7 @@ import kontiki.node.proxy.dns.DnsRecordData.Srv;
 import kontiki.node.proxy.dns.DnsRecordData.Text;
 import kontiki.node.proxy.dns.DnsResponse.Code;
 import kontiki.orchestrator.api.value.Cidr;
+import kontiki.orchestrator.client.ComposeMetadata;
 
 /**
  * A snapshot of the cluster's DNS zone, following "Kubernetes DNS-Based Service Discovery" 1.1.0.
@@ -41,6 +44,12 @@ public final class ClusterDnsZone {
   /** The domain of imported Services (KEP-1645). */
   private static final DnsName CLUSTER_SET = DnsName.of("clusterset.local");
 
+  /** A namespace's own Service comes before one that refers to another project. */
+  private static final Comparator<ServiceDnsInfo> ALIAS_PRECEDENCE =
+      Comparator.comparing((ServiceDnsInfo service) -> service.externalName().isPresent())
+          .thenComparing(ServiceDnsInfo::created)
+          .thenComparing(ServiceDnsInfo::name);
+
   /**
    * The configuration of the zone.
    *
@@ -63,6 +72,10 @@ public final class ClusterDnsZone {
   private final ServiceDnsRecords serviceRecords;
   private final Optional<ClusterDnsZone> clusterSet;
   private final Map<String, Map<String, ServiceDnsInfo>> namespaces = new HashMap<>();
+
+  /** The Services by ALIAS.NAMESPACE. */
+  private final Map<String, ServiceDnsInfo> aliases = new HashMap<>();
+
   private final ReverseDnsIndex byAddress;
 
   public ClusterDnsZone(Config config, Collection<ServiceDnsInfo> services) {
@@ -79,6 +92,10 @@ public final class ClusterDnsZone {
       namespaces
           .computeIfAbsent(service.namespace(), absent -> new HashMap<>())
           .put(service.name(), service);
+      for (String alias : service.aliases()) {
+        aliases.merge(
+            alias + "." + service.namespace(), service, BinaryOperator.minBy(ALIAS_PRECEDENCE));
+      }
     }
     byAddress = new ReverseDnsIndex(services);
   }
@@ -234,6 +251,7 @@ public final class ClusterDnsZone {
     List<String> rest = labels.subList(0, labels.size() - 1);
     return switch (labels.getLast()) {
       case "svc" -> lookupService(rest, type);
+      case ComposeMetadata.ALIAS_SUBDOMAIN -> lookupAlias(rest, type);
       case "pod" -> lookupPod(rest);
       case "dns-version" -> leafRecord(rest, new Text(SCHEMA_VERSION));
       case "dns" ->
@@ -278,6 +296,15 @@ public final class ClusterDnsZone {
     }
     List<String> below = labels.subList(0, labels.size() - 2);
     return serviceRecords.lookup(service, below, type);
+  }
+
+  /**
+   * The parent of an alias does not exist, although RFC 8020 says otherwise, because an empty
+   * response would keep musl from trying the next search domain.
+   */
+  private Optional<List<DnsRecordData>> lookupAlias(List<String> labels, int type) {
+    return Optional.ofNullable(aliases.get(String.join(".", labels)))
+        .flatMap(service -> serviceRecords.lookup(service, List.of(), type));
   }
 
   /** Returns PTR records: the Service name for a ClusterIP, or one per Service for an endpoint. */

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param hosts the endpoints to publish
  * @param created the Service's creation time, as a string that sorts chronologically
  * @param imported the data for {@code clusterset.local}, if the Service backs a ServiceImport
+ * @param aliases more names for the Compose pods of the namespace
  */
 public record ServiceDnsInfo(
     String namespace,
@@ -21,7 +22,8 @@ public record ServiceDnsInfo(
     List<Port> ports,
     List<Host> hosts,
     String created,
-    Optional<ServiceDnsInfo> imported) {
+    Optional<ServiceDnsInfo> imported,
+    List<String> aliases) {
 
   /** A port. Unnamed ports have no SRV name of their own. */
   public record Port(String name, String protocol, int number) {}
@@ -42,13 +44,14 @@ public record ServiceDnsInfo(
       Optional<DnsName> externalName,
       List<Port> ports,
       List<Host> hosts) {
-    this(namespace, name, addresses, externalName, ports, hosts, "", Optional.empty());
+    this(namespace, name, addresses, externalName, ports, hosts, "", Optional.empty(), List.of());
   }
 
   public ServiceDnsInfo {
     addresses = List.copyOf(addresses);
     ports = List.copyOf(ports);
     hosts = List.copyOf(hosts);
+    aliases = List.copyOf(aliases);
   }
 
   boolean isHeadless() {

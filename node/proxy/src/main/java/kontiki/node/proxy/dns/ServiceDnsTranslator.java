@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.network.ConflictAgeOrder;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,16 @@ public final class ServiceDnsTranslator {
                 "externalName is not a DNS name: use labels of 1 to 63 letters, digits or"
                     + " hyphens"));
       }
-      return new ServiceDnsInfo(namespace, name, List.of(), target, List.of(), List.of());
+      return new ServiceDnsInfo(
+          namespace,
+          name,
+          List.of(),
+          target,
+          List.of(),
+          List.of(),
+          "",
+          Optional.empty(),
+          aliases(service, problems));
     }
     List<Port> ports =
         list(spec.getPorts()).stream()
@@ -122,7 +133,27 @@ public final class ServiceDnsTranslator {
         ports,
         hosts,
         ConflictAgeOrder.created(service),
-        imported);
+        imported,
+        aliases(service, problems));
+  }
+
+  private static List<String> aliases(Service service, List<ProxySkippedObjectWarning> problems) {
+    Map<String, String> annotations = service.getMetadata().getAnnotations();
+    String text = annotations == null ? null : annotations.get(ComposeMetadata.ALIASES);
+    if (text == null) {
+      return List.of();
+    }
+    List<String> all = List.of(text.split(",", ComposeMetadata.MAX_ALIASES + 1));
+    List<String> valid =
+        all.stream().limit(ComposeMetadata.MAX_ALIASES).filter(ComposeMetadata::isAlias).toList();
+    if (valid.size() < all.size()) {
+      problems.add(
+          problem(
+              service,
+              "some names in %s have no records: list at most %d lowercase DNS names, separated by commas"
+                  .formatted(ComposeMetadata.ALIASES, ComposeMetadata.MAX_ALIASES)));
+    }
+    return valid;
   }
 
   /** Names each endpoint HOST.CLUSTER, because hostnames are unique only within a cluster. */

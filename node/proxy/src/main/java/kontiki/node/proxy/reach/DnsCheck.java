@@ -27,6 +27,7 @@ import kontiki.node.proxy.dns.ServiceDnsInfo;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.network.IpAddressParser;
 import kontiki.orchestrator.client.network.Protocol;
@@ -218,8 +219,10 @@ final class DnsCheck {
     String domain = network.domain();
     Stream<String> defaults =
         isClusterFirst(pod)
-            ? Stream.of(
-                pod.getMetadata().getNamespace() + ".svc." + domain, "svc." + domain, domain)
+            ? Stream.concat(
+                ComposeMetadata.searchDomains(pod, domain).stream(),
+                Stream.of(
+                    pod.getMetadata().getNamespace() + ".svc." + domain, "svc." + domain, domain))
             : Stream.empty();
     List<String> names =
         new ArrayList<>(
@@ -315,7 +318,7 @@ final class DnsCheck {
                     .formatted(Pattern.quote(network.domain())))
             .matcher(name);
     if (!parts.matches()) {
-      return Optional.empty();
+      return ServiceAliases.find(network, name);
     }
     return parts.group(3) == null
         ? network.reader().find(Service.class, parts.group(2), parts.group(1))

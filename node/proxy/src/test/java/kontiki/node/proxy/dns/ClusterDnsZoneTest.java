@@ -286,7 +286,8 @@ class ClusterDnsZoneTest {
         List.of(),
         List.of(host),
         created,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   @Test

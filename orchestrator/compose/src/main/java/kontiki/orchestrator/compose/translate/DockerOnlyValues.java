@@ -47,11 +47,11 @@ final class DockerOnlyValues {
     return SWARM_TEMPLATE.matcher(value.text()).find();
   }
 
-  /** Finds PROJECT-SERVICE-1 of Docker Compose, and tasks.SERVICE of Swarm. */
+  /** Finds PROJECT_SERVICE_1 of Docker Compose 1, and tasks.SERVICE of Swarm. */
   private static void reportGeneratedNames(ServiceContext service) {
     Pattern generated =
         Pattern.compile(
-            "(?<![\\w.-])(?:%1$s[-_]%2$s[-_][0-9]+|tasks\\.(?:%1$s_)?%2$s)(?![\\w.-])"
+            "(?<![\\w.-])(?:%1$s_%2$s_[0-9]+|tasks\\.(?:%1$s_)?%2$s)(?![\\w.-])"
                 .formatted(Pattern.quote(service.project().name()), NAME));
     Stream.of(
             service.get("environment").entries().values(),

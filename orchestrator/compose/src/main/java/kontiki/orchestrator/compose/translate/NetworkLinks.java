@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ComposeMetadata;
 
 /**
  * Computes the objects that connect the projects on shared networks: in each project's namespace, a
@@ -56,6 +58,17 @@ public final class NetworkLinks {
     List<String> names(String service, String network) {
       return services.objectOrEmpty(service, network).strings("names");
     }
+
+    /**
+     * Returns how the file spells a name. Leaves out names with dots, with which a project could
+     * take over an external name or a third namespace's for its peers.
+     */
+    List<String> aliases(String service, String network, String name) {
+      return services.objectOrEmpty(service, network).strings("aliases").stream()
+          .filter(alias -> !alias.contains(".") && ComposeMetadata.isAlias(alias))
+          .filter(alias -> ObjectNames.dnsLabel(alias).equals(name))
+          .toList();
+    }
   }
 
   private final String domain;
@@ -65,7 +78,10 @@ public final class NetworkLinks {
 
   private NetworkLinks(String domain, Set<String> existing, BiConsumer<String, String> warnings) {
     this.domain = domain;
-    this.existing = existing;
+    this.existing =
+        existing.stream()
+            .map(one -> one.substring(0, one.lastIndexOf(' ') + 1))
+            .collect(Collectors.toSet());
     this.warnings = warnings;
   }
 
@@ -94,8 +110,12 @@ public final class NetworkLinks {
 
   /** Two objects with the same identity have the same effect. */
   public static String identity(ProjectObject link) {
+    return withoutAliases(link) + link.text("metadata", "annotations", ComposeMetadata.ALIASES);
+  }
+
+  private static String withoutAliases(ProjectObject link) {
     return String.join(
-        " ", link.namespace(), link.id(), link.peer(), link.text("spec", "externalName"));
+        " ", link.namespace(), link.id(), link.peer(), link.text("spec", "externalName"), "");
   }
 
   private void connect(String network, List<Member> all) {
@@ -116,7 +136,8 @@ public final class NetworkLinks {
           host.servicesOn(network).forEach(service -> addPolicy(host, service, peer, network));
           peer.servicesOn(network)
               .forEach(service ->
-                  peer.names(service, network).forEach(name -> addName(host, name, peer, service)));
+                  peer.names(service, network)
+                      .forEach(name -> addName(host, name, peer, service, network)));
         } else {
           warnings.accept(
               host.project(),
@@ -158,7 +179,7 @@ public final class NetworkLinks {
     links.put(policy.namespace() + " " + policy.id(), policy);
   }
 
-  private void addName(Member host, String name, Member peer, String service) {
+  private void addName(Member host, String name, Member peer, String service, String network) {
     if (host.hasName(name)) {
       return;
     }
@@ -170,11 +191,12 @@ public final class NetworkLinks {
             name,
             peer,
             JsonObject.of("type", "ExternalName", "externalName", target));
+    alias.setAliases(peer.aliases(service, network, name));
     links.merge(
         alias.namespace() + " " + alias.id(),
         alias,
         (first, second) -> {
-          boolean secondWins = existing.contains(identity(second));
+          boolean secondWins = existing.contains(withoutAliases(second));
           ProjectObject winner = secondWins ? second : first;
           ProjectObject loser = secondWins ? first : second;
           if (!winner.peer().equals(loser.peer())) {

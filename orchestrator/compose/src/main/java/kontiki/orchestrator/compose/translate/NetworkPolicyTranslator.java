@@ -1,6 +1,7 @@
 package kontiki.orchestrator.compose.translate;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -120,9 +121,10 @@ final class NetworkPolicyTranslator {
                           service.key(),
                           service.get("container_name").text(),
                           service.get("hostname").text()),
-                      own.get("aliases").texts().stream())
+                      Stream.concat(
+                          own.get("aliases").texts().stream(), service.generatedNames().stream()))
                   .filter(name -> !name.isEmpty() && !service.isOneOff())
-                  .map(ObjectNames::dnsLabel)
+                  .map(name -> name.toLowerCase(Locale.ROOT))
                   .distinct()
                   .toList();
           attachment.put(
@@ -133,7 +135,11 @@ final class NetworkPolicyTranslator {
                   "isolated",
                   isInternal(service),
                   "names",
-                  names));
+                  names.stream().map(ObjectNames::dnsLabel).distinct().toList(),
+                  "aliases",
+                  names.stream()
+                      .filter(name -> !name.equals(ObjectNames.dnsLabel(name)))
+                      .toList()));
         });
     return attachment;
   }

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Sha256;
+import kontiki.orchestrator.client.ComposeMetadata;
 
 /** The names and labels of a project's objects. */
 public final class ObjectNames {
-  public static final String PROJECT_LABEL = "compose.kontiki.io/project";
+  public static final String PROJECT_LABEL = ComposeMetadata.PROJECT;
   public static final String SERVICE_LABEL = "compose.kontiki.io/service";
 
   /** Marks the Job of a container that {@code run} has started. */

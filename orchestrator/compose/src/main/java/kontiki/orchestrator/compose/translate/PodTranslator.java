@@ -14,6 +14,7 @@ import kontiki.orchestrator.compose.load.ComposeNode;
 /** Translates a service's namespaces, name resolution and shutdown into a pod spec. */
 final class PodTranslator {
   private static final long DEFAULT_GRACE_SECONDS = 10;
+  private static final int MAX_HOSTNAME_LENGTH = 64;
 
   /** How long a terminating replica keeps serving while the proxies remove its endpoint. */
   private static final long DRAIN_SECONDS = 3;
@@ -79,10 +80,18 @@ final class PodTranslator {
     ComposeNode hostname = service.get("hostname");
     if (Names.dnsLabel(hostname.text()).isEmpty()) {
       pod.put("hostname", hostname.text());
+    } else if (Names.dnsSubdomain(hostname.text()).isEmpty()
+        && hostname.text().length() <= MAX_HOSTNAME_LENGTH
+        && !pod.has("hostNetwork")) {
+      pod.put("hostnameOverride", hostname.text());
     } else {
       service
           .diagnostics()
-          .ignore(hostname, "a pod's hostname can contain only lowercase letters, digits and '-'");
+          .ignore(
+              hostname,
+              pod.has("hostNetwork")
+                  ? "with network_mode: host, a pod has its node's hostname"
+                  : "a pod's hostname can have only 64 lowercase letters, digits, '-' and '.'");
     }
     if (service.get("dns").isSet()) {
       pod.put("dnsPolicy", "None")

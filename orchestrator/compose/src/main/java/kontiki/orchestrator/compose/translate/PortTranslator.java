@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.PortRange;
 
@@ -38,7 +39,7 @@ final class PortTranslator {
   private final List<String> privatePorts = new ArrayList<>();
   private final List<ProjectObject> services = new ArrayList<>();
 
-  /** {@code serviceOwners} maps the Service names in use to Compose services, and is added to. */
+  /** {@code serviceOwners} maps the DNS names in use to Compose services, and is added to. */
   PortTranslator(ServiceContext service, Map<String, String> serviceOwners) {
     this.service = service;
     this.diagnostics = service.diagnostics();
@@ -54,7 +55,7 @@ final class PortTranslator {
           .forEach(number -> declared.add(new Port(parts.length == 2 ? parts[1] : "TCP", number)));
     }
     if (!service.isOneOff()) {
-      dnsNames().forEach(name -> addService(name, internalSpec()));
+      addNames();
     }
     if (!published.isEmpty()) {
       String name = ObjectNames.dnsLabel(service.name() + "-published");
@@ -155,7 +156,10 @@ final class PortTranslator {
     return spec.put("clusterIP", "None").put("publishNotReadyAddresses", !service.isReplicated());
   }
 
-  private Set<String> dnsNames() {
+  /**
+   * Adds a Service for each name. The first has the names that a Service cannot have as aliases.
+   */
+  private void addNames() {
     Map<String, ComposeNode> sources = new LinkedHashMap<>();
     sources.put(service.key(), service.get());
     Stream.concat(
@@ -170,22 +174,44 @@ final class PortTranslator {
         .filter(link -> link.text().startsWith(prefix))
         .forEach(link -> sources.putIfAbsent(link.text().substring(prefix.length()), link));
     Set<String> names = new LinkedHashSet<>();
-    sources.forEach((alias, source) -> {
-      String name = ObjectNames.dnsLabel(alias);
-      String owner = serviceOwners.computeIfAbsent(name, _ -> service.key());
-      if (!owner.equals(service.key())) {
-        diagnostics.warn(source, "the name " + name + " resolves only to the service " + owner);
-        return;
+    Set<String> aliases = new LinkedHashSet<>();
+    service.generatedNames().stream()
+        .filter(ComposeMetadata::isAlias)
+        .filter(this::reserve)
+        .forEach(aliases::add);
+    sources.forEach((text, source) -> {
+      String written = text.toLowerCase(Locale.ROOT);
+      String name = ObjectNames.dnsLabel(text);
+      if (reserve(name)) {
+        names.add(name);
       }
-      names.add(name);
-      if (!name.equalsIgnoreCase(alias)) {
+      if (!reserve(written)) {
         diagnostics.warn(
             source,
-            "'%s' is not a valid Service name, so clients must connect to '%s'"
-                .formatted(alias, name));
+            "the name %s resolves only to the service %s"
+                .formatted(text, serviceOwners.get(written)));
+      } else if (!ComposeMetadata.isAlias(written)) {
+        diagnostics.warn(
+            source,
+            "'%s' is too long or not a DNS name, so clients must connect to '%s'"
+                .formatted(text, name));
+      } else if (!written.equals(name)) {
+        aliases.add(written);
       }
     });
-    return names;
+    if (aliases.size() > ComposeMetadata.MAX_ALIASES) {
+      diagnostics.refuse(
+          service.get(),
+          "a service can have at most %d names with '_' or '.'; remove some aliases"
+              .formatted(ComposeMetadata.MAX_ALIASES));
+    }
+    names.forEach(name -> addService(name, internalSpec()));
+    services.stream().limit(1).forEach(first -> first.setAliases(aliases));
+  }
+
+  /** Returns whether the name belongs to this service, which gets it unless another has it. */
+  private boolean reserve(String name) {
+    return serviceOwners.computeIfAbsent(name, _ -> service.key()).equals(service.key());
   }
 
   private void addService(String name, JsonObject spec) {

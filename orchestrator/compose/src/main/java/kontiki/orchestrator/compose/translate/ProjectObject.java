@@ -1,10 +1,12 @@
 package kontiki.orchestrator.compose.translate;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ComposeMetadata;
 
 /** An API object of a project, either as translated or as read from the cluster. */
 public record ProjectObject(ObjectKind kind, JsonObject json) {
@@ -23,6 +25,15 @@ public record ProjectObject(ObjectKind kind, JsonObject json) {
   /** Returns the project that this object connects its namespace to, or an empty string. */
   public String peer() {
     return text("metadata", "labels", ObjectNames.PEER_LABEL);
+  }
+
+  /** Gives a Service more DNS names. */
+  void setAliases(Collection<String> aliases) {
+    if (!aliases.isEmpty()) {
+      json.ensureObject("metadata")
+          .ensureObject("annotations")
+          .put(ComposeMetadata.ALIASES, String.join(",", aliases));
+    }
   }
 
   /** Returns an entry for the {@code ownerReferences} of another object. */

@@ -3,6 +3,7 @@ package kontiki.orchestrator.compose.translate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -67,7 +68,10 @@ public final class ProjectTranslator {
         .allServices()
         .entries()
         .keySet()
-        .forEach(key -> serviceOwners.put(ObjectNames.dnsLabel(key), key));
+        .forEach(key -> {
+          serviceOwners.put(ObjectNames.dnsLabel(key), key);
+          serviceOwners.put(key.toLowerCase(Locale.ROOT), key);
+        });
     List<ServicePlan> plans = new ArrayList<>();
     SizeLimit size = new SizeLimit();
     VolumeGroups groups = new VolumeGroups(project);

@@ -1,5 +1,8 @@
 package kontiki.orchestrator.compose.translate;
 
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.LongStream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
@@ -14,6 +17,8 @@ record ServiceContext(
     ProjectTranslator.Options options,
     Diagnostics diagnostics,
     SizeLimit size) {
+  private static final int MAX_GENERATED_NAMES = 20;
+
   ComposeNode get(String... path) {
     return project.allServices().get(key).get(path);
   }
@@ -60,6 +65,14 @@ record ServiceContext(
         && (replicas() > 1
             || get("deploy", "mode").is("global")
             || get("deploy", "update_config").isSet());
+  }
+
+  /** Returns the names that Docker Compose gives containers that have no container_name. */
+  List<String> generatedNames() {
+    long count = get("container_name").isSet() ? 0 : Math.min(replicas(), MAX_GENERATED_NAMES);
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(number -> (project.name() + "-" + key + "-" + number).toLowerCase(Locale.ROOT))
+        .toList();
   }
 
   JsonObject labels() {

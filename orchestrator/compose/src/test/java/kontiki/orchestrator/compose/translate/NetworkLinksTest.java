@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.NetworkLinks.Member;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +53,17 @@ class NetworkLinksTest {
     assertThat(names(links, "blog")).containsExactly("nginx=proxy");
     assertThat(warnings).singleElement().asString().startsWith("older: ").contains("app.older.svc");
     assertThat(names(plan(existing, List.of(older, proxy)), "proxy")).containsExactly("app=older");
+  }
+
+  @Test
+  void aPeerSharesNoNameWithADot() {
+    Member db = member("db", "api-example", "web", true);
+    db.services()
+        .objectOrEmpty("api-example", "web")
+        .put("aliases", List.of("api.example", "api_example", "other_name"));
+    assertThat(plan(Set.of(), List.of(db, member("app", "app", "web", true))))
+        .map(link -> link.text("metadata", "annotations", ComposeMetadata.ALIASES))
+        .containsOnly("", "api_example");
   }
 
   @Test

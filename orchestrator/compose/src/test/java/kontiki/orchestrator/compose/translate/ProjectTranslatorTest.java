@@ -200,9 +200,9 @@ class ProjectTranslatorTest {
         "sysctls: [net.ipv4.ip_forward=1]",
         "environment: ['ID={{.Task.Slot}}']",
         "environment: ['ID={{index .Service.Labels \"a\"}}']",
-        "environment: ['URL=http://shop-web-1:80']",
+        "environment: ['URL=http://shop_web_1:80']",
         "command: ping tasks.web",
-        "container_name: my_web",
+        "container_name: my..web",
         "healthcheck: {retries: 1}",
         "networks: {default: {ipv4_address: 192.0.2.1}}",
         "volumes: [/cache]"
@@ -222,6 +222,8 @@ class ProjectTranslatorTest {
           restart: on-failure, deploy: {mode: global}                  | 1
           deploy: {resources: {limits: {cpus: 1}}}                     | 0
           restart: unless-stopped                                      | 0
+          container_name: My_Web, hostname: a.example                  | 0
+          command: ping shop-web-1                                     | 0
           deploy: {mode: replicated-job}                               | 0
           deploy: {update_config: {order: start-first}}                | 0
           restart: always, sysctls: [net.ipv4.tcp_syncookies=0]        | 0
