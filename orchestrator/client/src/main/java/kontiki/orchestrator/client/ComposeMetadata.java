@@ -27,6 +27,9 @@ public final class ComposeMetadata {
    */
   public static final String REPLACE_DISRUPTED_PODS = "compose.kontiki.io/replace-disrupted-pods";
 
+  /** Marks a Job that is ready, like a Deployment, once its pods have been for so many seconds. */
+  public static final String MIN_READY_SECONDS = "compose.kontiki.io/min-ready-seconds";
+
   private ComposeMetadata() {}
 
   public static boolean isAlias(String name) {

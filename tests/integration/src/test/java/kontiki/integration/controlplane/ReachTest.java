@@ -52,6 +52,18 @@ class ReachTest {
     post(SHOP + "serviceaccounts", "{'metadata':{'name':'default'}}");
     addApplication("web", "10.244.1.2", "ClusterFirst");
     addApplication("db", "10.244.1.3", "Default");
+    admin
+        .patch(
+            SHOP + "pods/web",
+            "merge-patch",
+            "{\"metadata\":{\"labels\":{\"compose.kontiki.io/project\":\"shop\"}}}")
+        .ok();
+    admin
+        .patch(
+            SHOP + "services/db",
+            "merge-patch",
+            "{\"metadata\":{\"annotations\":{\"compose.kontiki.io/aliases\":\"my_db.test\"}}}")
+        .ok();
     addService("typo", "wbe", "8080");
     addService("named", "web", "'http'");
     admin.patch(SHOP + "services/typo", "merge-patch", "{\"spec\":{\"type\":\"NodePort\"}}").ok();
@@ -142,6 +154,7 @@ class ReachTest {
           web     | wbe:80                    | Blocked (DNS)            | matches no Service
           db      | web:80                    | Blocked (DNS)            | dnsPolicy Default
           web     | db:8080                   | Blocked (Service)        | Its ports: 80/TCP
+          web     | my_db.test:8080           | Blocked (Service)        | Its ports: 80/TCP
           web     | svc/typo                  | Blocked (Endpoints)      | app=wbe matches no pod
           web     | shop/svc/named            | Blocked (Endpoints)      | targetPort is http
           web     | pod/web:81                | Unknown (Port)           | declares only 8080/TCP

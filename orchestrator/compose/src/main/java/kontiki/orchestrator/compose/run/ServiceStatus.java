@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
@@ -83,7 +84,7 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
 
   /** Returns how long a Job's pods must be ready, or empty if they must complete instead. */
   static Optional<Duration> minReady(ProjectObject job) {
-    return Optional.of(job.text("metadata", "annotations", ObjectNames.MIN_READY_ANNOTATION))
+    return Optional.of(job.text("metadata", "annotations", ComposeMetadata.MIN_READY_SECONDS))
         .filter(seconds -> seconds.matches("[0-9]{1,9}"))
         .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
   }

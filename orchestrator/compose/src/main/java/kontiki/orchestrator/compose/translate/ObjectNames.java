@@ -23,9 +23,6 @@ public final class ObjectNames {
   /** Increases when {@code up} replaces the pods of a service whose keys have not changed. */
   public static final String REVISION_ANNOTATION = "compose.kontiki.io/revision";
 
-  /** Marks a Job that is ready, like a Deployment, once its pods have been for so many seconds. */
-  public static final String MIN_READY_ANNOTATION = "compose.kontiki.io/min-ready-seconds";
-
   /** The init container that copies an image's files into new volumes. */
   public static final String COPY_CONTAINER = "copy-image-files";
 

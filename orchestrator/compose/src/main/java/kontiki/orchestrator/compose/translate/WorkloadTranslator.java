@@ -109,7 +109,7 @@ final class WorkloadTranslator {
   /** Marks a Job whose container may be a server that never exits. */
   private static void markAsServer(ServiceContext service, ProjectObject job) {
     JsonObject annotations = job.json().ensureObject("metadata").ensureObject("annotations");
-    annotations.put(ObjectNames.MIN_READY_ANNOTATION, String.valueOf(minRunningSeconds(service)));
+    annotations.put(ComposeMetadata.MIN_READY_SECONDS, String.valueOf(minRunningSeconds(service)));
     if (!RestartPolicy.of(service).runsAtMostOnce()) {
       annotations.put(ComposeMetadata.REPLACE_DISRUPTED_PODS, "true");
     }

@@ -9,8 +9,8 @@ import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.ObjectKind;
-import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,7 +61,7 @@ class ServiceStatusTest {
         object(
             ObjectKind.JOB,
             "{metadata: {annotations: {%s: '3'}}, spec: {completions: 2}, status: {%s}}"
-                .formatted(ObjectNames.MIN_READY_ANNOTATION, counts));
+                .formatted(ComposeMetadata.MIN_READY_SECONDS, counts));
     ProjectObject pod =
         object(
             ObjectKind.POD,

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.orchestrator.client.ComposeMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** Explains a pod that is not ready, although none of its containers is known to be broken. */
@@ -28,7 +29,15 @@ record PodReadinessCheck(
             .filter(one -> one.state("running").exists() && !one.status().isTrue("ready"))
             .findFirst();
     boolean pending = pod.text("status", "phase").equals("Pending");
+    // The Job of a Compose service can be a server, whose health check matters.
+    boolean serves =
+        running.isPresent()
+            && !index
+                .owner(pod)
+                .text("metadata", "annotations", ComposeMetadata.MIN_READY_SECONDS)
+                .isEmpty();
     if (pod.ownerReference().text("kind").equals("Job")
+        && !serves
         && (!pending || (running.isPresent() && !dependencies.isBlocked(pod)))) {
       return Optional.empty();
     }

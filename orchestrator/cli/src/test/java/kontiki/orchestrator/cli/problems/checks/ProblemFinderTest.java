@@ -81,6 +81,21 @@ class ProblemFinderTest {
   }
 
   @Test
+  void anUnhealthyPodOfAJobIsAProblemOnlyInAComposeService() {
+    String job =
+        """
+        - {kind: Job, metadata: {name: db, annotations: {%s}}, status: {active: 1}}
+        - {kind: Pod, metadata: {name: p, ownerReferences: [{kind: Job, name: db}]},
+           spec: {nodeName: n1, containers: [{name: app, image: img}]},
+           status: {phase: Running, conditions: [{type: Ready, status: 'False', lastTransitionTime: @1000}],
+             containerStatuses: [{name: app, state: {running: {startedAt: @1000}}}]}}
+        """;
+    assertThat(find(job.formatted(""))).isEmpty();
+    assertThat(find(job.formatted("compose.kontiki.io/min-ready-seconds: '0'")))
+        .containsExactly("KubePodNotReady job/db: container app is running but not ready");
+  }
+
+  @Test
   void missingPodsAreAProblemOnlyLongAfterTheLastChange() {
     assertThat(find(WEB))
         .containsExactly("KubeDeploymentReplicasMismatch deployment/web: 1 of 2 pods are ready");
