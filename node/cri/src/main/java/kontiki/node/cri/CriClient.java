@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import kontiki.node.cri.pb.*;
+import kontiki.node.cri.pb.ContentGrpc;
+import kontiki.node.cri.pb.ReadContentRequest;
 import kontiki.node.cri.pb.RuntimeConfigRequest;
 import kontiki.node.cri.pb.RuntimeConfigResponse;
 
@@ -25,6 +28,8 @@ import kontiki.node.cri.pb.RuntimeConfigResponse;
 public final class CriClient implements CriRuntime, AutoCloseable {
   /** The timeout for read-only calls. */
   static final int QUERY_TIMEOUT_SECONDS = 20;
+
+  private static final int MAX_IMAGE_CONFIG_BYTES = 1 << 20;
 
   /** The timeout for mutating calls; matches the kubelet's default runtime request timeout. */
   static final int MUTATION_TIMEOUT_SECONDS = 120;
@@ -331,6 +336,27 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems());
     return call(() ->
         snapshots.getOrCreateView(snapshotter, key, ContainerdSnapshotClient.chainId(imageInfo)));
+  }
+
+  /** In containerd, an image's ID is the digest of its configuration. */
+  @Override
+  public byte[] imageConfig(String imageId) {
+    var request = ReadContentRequest.newBuilder().setDigest(imageId).build();
+    return call(() -> {
+      ByteArrayOutputStream config = new ByteArrayOutputStream();
+      ContentGrpc.newBlockingStub(channel)
+          .withInterceptors(ContainerdSnapshotClient.criNamespace())
+          .withDeadlineAfter(QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .read(request)
+          .forEachRemaining(chunk -> {
+            if (config.size() + chunk.getData().size() > MAX_IMAGE_CONFIG_BYTES) {
+              throw new CriException(
+                  CriException.Reason.FAILED, "the image's configuration is larger than 1 MiB");
+            }
+            config.writeBytes(chunk.getData().toByteArray());
+          });
+      return config.toByteArray();
+    });
   }
 
   @Override

@@ -159,6 +159,18 @@ public interface CriRuntime {
         "the container runtime does not support mounting images");
   }
 
+  /**
+   * Returns an image's configuration as the registry had it, with Docker's own fields.
+   *
+   * @throws CriException with {@code UNIMPLEMENTED} if the runtime does not support this, as it is
+   *     not part of the CRI
+   */
+  default byte[] imageConfig(String imageId) {
+    throw new CriException(
+        CriException.Reason.UNIMPLEMENTED,
+        "the container runtime does not provide the configuration of images");
+  }
+
   /** Releases files pinned by {@link #holdFiles}, once they are unmounted. Idempotent. */
   default void releaseFiles(String key) {}
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import kontiki.node.cri.pb.Image;
@@ -164,6 +165,13 @@ final class ContainerStarter implements AutoCloseable {
             start, services.pulls().ensure(context.pod, container, start.attempt(), wake));
     Map<String, Path> volumes = image == null ? null : withImageVolumes(container, start, context);
     if (image == null || volumes == null) {
+      return false;
+    }
+    Optional<PodStatusInputs.StatusReason> inspected =
+        new ImageInspector(services.runtime().runtime(), services.volumes().images())
+            .inspect(context.pod, image);
+    if (inspected.isPresent()) {
+      waiting.put(start.name(), inspected.get());
       return false;
     }
     StartContext complete =
