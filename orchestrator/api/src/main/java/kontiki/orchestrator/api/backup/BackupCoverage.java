@@ -20,6 +20,15 @@ public final class BackupCoverage {
   /** The annotation with the time of a PVC's last good copy, in RFC 3339. */
   public static final String LAST_GOOD_COPY = "backup.kontiki.io/last-good-copy";
 
+  /**
+   * The annotation of a PVC that stands for a path on its volume's node. Pods mount that path as a
+   * hostPath volume, and the PVC keeps them on the node.
+   */
+  public static final String HOST_PATH = "compose.kontiki.io/host-path";
+
+  /** How the name of such a PVC begins. */
+  public static final String HOST_PATH_PVC_PREFIX = "bind.";
+
   /** The paths of the operating system and of the node's own programs, which are not data. */
   private static final Pattern SYSTEM_PATH =
       Pattern.compile(
@@ -66,7 +75,7 @@ public final class BackupCoverage {
   /**
    * Describes the volumes without a PVC in which a workload or a pod keeps data, such as "the
    * hostPath volume /srv/db". No backup copies those. They are reported for a workload, and not
-   * again for its pods.
+   * again for its pods. Bind mounts that have a {@link #HOST_PATH} PVC are reported as that PVC.
    */
   public static List<String> directVolumes(String kind, JsonObject object) {
     JsonObject pod = template(object).objectOrEmpty("spec");
@@ -76,23 +85,44 @@ public final class BackupCoverage {
         || (kind.equals("DaemonSet") && isNodeAgent(pod))) {
       return List.of();
     }
+    boolean hasPvcs =
+        pod.objects("volumes").stream()
+            .map(volume -> volume.stringOrEmpty("persistentVolumeClaim", "claimName"))
+            .anyMatch(name -> name.startsWith(HOST_PATH_PVC_PREFIX));
+    return writtenVolumes(pod)
+        .filter(volume -> !(hasPvcs && volume.has("hostPath")))
+        .flatMap(volume -> describe(volume).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the paths of a node in which a workload or a pod keeps data. */
+  public static List<String> writtenHostPaths(JsonObject object) {
+    return writtenVolumes(template(object).objectOrEmpty("spec"))
+        .map(volume -> volume.stringOrEmpty("hostPath", "path"))
+        .filter(path -> !path.isEmpty() && !isSystemPath(path))
+        .toList();
+  }
+
+  private static Stream<JsonObject> writtenVolumes(JsonObject pod) {
     Set<String> written = new HashSet<>();
     containers(pod)
         .flatMap(container -> container.objects("volumeMounts").stream())
         .filter(mount -> !mount.bool("readOnly"))
         .forEach(mount -> written.add(mount.stringOrEmpty("name")));
     return pod.objects("volumes").stream()
-        .filter(volume -> written.contains(volume.stringOrEmpty("name")))
-        .flatMap(volume -> describe(volume).stream())
-        .distinct()
-        .toList();
+        .filter(volume -> written.contains(volume.stringOrEmpty("name")));
+  }
+
+  /** Returns whether a node's path belongs to the system, and so is not an application's data. */
+  public static boolean isSystemPath(String path) {
+    return SYSTEM_PATH.matcher(path).matches();
   }
 
   private static Optional<String> describe(JsonObject volume) {
     String path = volume.stringOrEmpty("hostPath", "path");
     if (!path.isEmpty()) {
-      return SYSTEM_PATH.matcher(path).matches()
-              || DEVICE_TYPES.contains(volume.stringOrEmpty("hostPath", "type"))
+      return isSystemPath(path) || DEVICE_TYPES.contains(volume.stringOrEmpty("hostPath", "type"))
           ? Optional.empty()
           : Optional.of("the hostPath volume " + path);
     }

@@ -25,7 +25,9 @@ record LocalFileTrees(Host host) implements FileTrees {
     for (Path root : roots) {
       try (PathHandle top = PathHandle.of(root)) {
         summarizer.visit(RawFileNameBytes.of(String.valueOf(root.getFileName())), top);
-        TreeWalker.walk(top, summarizer);
+        if (top.status().isDirectory()) {
+          TreeWalker.walk(top, summarizer);
+        }
       }
     }
     return summarizer.summary();
@@ -47,7 +49,11 @@ record LocalFileTrees(Host host) implements FileTrees {
   static void walk(List<Path> roots, TreeWalker.Visitor visitor) throws IOException {
     for (Path root : roots) {
       try (PathHandle top = PathHandle.of(root)) {
-        TreeWalker.walk(top, visitor);
+        if (top.status().isDirectory()) {
+          TreeWalker.walk(top, visitor);
+        } else {
+          visitor.visit(RawFileNameBytes.of(String.valueOf(root.getFileName())), top);
+        }
       }
     }
   }

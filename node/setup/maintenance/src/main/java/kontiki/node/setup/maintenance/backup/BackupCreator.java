@@ -80,8 +80,9 @@ public final class BackupCreator {
     controlPlane.export(work);
     context.progress().accept("took a snapshot of the datastore for backup " + id);
     List<JsonObject> pvcs = api.list(VolumeReport.PVCS);
-    BackupPlan plan = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
-    CopyHistory history = catalog.history(stillDiscarded(state.discarded(), plan));
+    BackupPlan listed = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
+    CopyHistory history = catalog.history(stillDiscarded(state.discarded(), listed));
+    BackupPlan plan = HostPathClaims.confirm(listed, api, history);
     TaskPlanner tasks = new TaskPlanner(settings, plan, catalog, history);
     Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
 

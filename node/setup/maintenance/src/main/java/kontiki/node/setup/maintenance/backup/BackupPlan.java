@@ -24,6 +24,7 @@ public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, S
    *
    * @param claim its PVC as NAMESPACE/NAME, or its PV's name if it has none
    * @param hasData whether its directory must exist
+   * @param hostPath the node's path to copy in place of its directory; empty for none
    */
   record Planned(
       String handle,
@@ -31,7 +32,8 @@ public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, S
       String node,
       String capacity,
       boolean hasData,
-      boolean isEphemeral) {}
+      boolean isEphemeral,
+      String hostPath) {}
 
   static BackupPlan of(List<JsonObject> pvs, List<JsonObject> pvcs) {
     Map<String, JsonObject> claims = new HashMap<>();
@@ -60,7 +62,8 @@ public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, S
                 node,
                 pv.stringOrEmpty("spec", "capacity", "storage"),
                 hasData(pv),
-                isEphemeral(pvc)));
+                isEphemeral(pvc),
+                pvc.stringOrEmpty("metadata", "annotations", BackupCoverage.HOST_PATH)));
       }
     }
     return plan;
@@ -76,7 +79,13 @@ public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, S
         all.putIfAbsent(
             handle,
             new Planned(
-                handle, gone.claim(), gone.node(), gone.capacity(), false, gone.isEphemeral())));
+                handle,
+                gone.claim(),
+                gone.node(),
+                gone.capacity(),
+                false,
+                gone.isEphemeral(),
+                gone.hostPath())));
     return new BackupPlan(all, omitted);
   }
 

@@ -70,13 +70,14 @@ final class GroupCopier {
   private final PodControl pods;
   private final Job job;
   private final List<String> handles;
-  private final List<Path> roots;
+  private final List<Path> roots = new ArrayList<>();
+  private final boolean hasHostPaths;
   private final Path work;
   private @Nullable LiveCopy live;
   private long addedBytes;
   private Duration pause = Duration.ZERO;
 
-  GroupCopier(NodeContext context, Restic restic, PodControl pods, Job job) {
+  GroupCopier(NodeContext context, Restic restic, PodControl pods, Job job) throws IOException {
     this.context = context;
     this.host = context.host();
     this.restic = restic;
@@ -84,7 +85,10 @@ final class GroupCopier {
     this.job = job;
     this.work = mirrorDirectory(context.layout(), context.node());
     this.handles = job.group().volumes().stream().map(Volume::handle).toList();
-    this.roots = handles.stream().map(context.volumes()::resolve).toList();
+    for (Volume volume : job.group().volumes()) {
+      roots.add(context.dataOf(volume));
+    }
+    this.hasHostPaths = job.group().volumes().stream().anyMatch(one -> !one.hostPath().isEmpty());
   }
 
   /** Returns the directory for mirrors, which is on the file system of the volumes. */
@@ -118,7 +122,12 @@ final class GroupCopier {
     try {
       FileTrees.Space disk = host.trees().space(context.volumes());
       boolean canClone = host.trees().canClone(work);
-      var methods = new ArrayList<>(CopyRules.methods(files, disk, canClone, limit));
+      // A mirror needs all files on the file system of the volumes.
+      var methods =
+          new ArrayList<>(
+              hasHostPaths
+                  ? List.of(CopyRules.Method.DIRECT)
+                  : CopyRules.methods(files, disk, canClone, limit));
       for (int i = 0; i < methods.size(); i++) {
         Optional<Restic.Saved> saved =
             switch (methods.get(i)) {
@@ -166,7 +175,9 @@ final class GroupCopier {
    */
   private LiveCopy copyLive(FileTrees.Summary before) throws IOException {
     Stopwatch time = Stopwatch.start(host);
-    host.trees().sync(context.volumes(), job.deadline());
+    for (Path path : hasHostPaths ? roots : List.of(context.volumes())) {
+      host.trees().sync(path, job.deadline());
+    }
     Restic.Saved saved = save(context.volumes(), parent(), job.deadline());
     FileTrees.Summary after = host.trees().summarize(roots, time.fileTimes(), job.deadline());
     LiveCopy copy = new LiveCopy(saved, after.fingerprint() != before.fingerprint(), after, time);
@@ -314,7 +325,10 @@ final class GroupCopier {
   private Restic.Saved save(Path directory, String parent, Deadline deadline) throws IOException {
     Restic.Saved saved =
         restic.backup(
-            new Restic.Source(directory, handles, parent, subject()), job.tags(), deadline);
+            new Restic.Source(directory, handles, parent, subject()),
+            hasHostPaths ? roots : List.of(),
+            job.tags(),
+            deadline);
     addedBytes += saved.addedBytes();
     return saved;
   }

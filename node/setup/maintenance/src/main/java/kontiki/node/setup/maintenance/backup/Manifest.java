@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import kontiki.node.setup.host.system.ErrorText;
 
 /**
  * The contents of a full backup. It is stored last, with the control plane, so a backup exists only
@@ -97,7 +98,14 @@ public record Manifest(
 
     public String describe(Manifest in) {
       String origin = backup.equals(in.id()) ? "" : " from the earlier backup " + backup;
-      return claim + origin + ", " + consistency.description();
+      return subject() + origin + ", " + consistency.description();
+    }
+
+    /** Returns its PVC, with the path that the PVC stands for. */
+    String subject() {
+      return details.hostPath().isEmpty()
+          ? claim
+          : "%s (the bind mount %s)".formatted(claim, ErrorText.oneLine(details.hostPath()));
     }
   }
 
@@ -111,6 +119,7 @@ public record Manifest(
    * @param isAccepted whether it was saved without an error
    * @param isEphemeral whether its PVC belongs to a pod, and is meant to be deleted with it
    * @param entries the number of its files and directories; 0 before release 2.0
+   * @param hostPath the node's file or directory that was copied for the PVC; empty for none
    */
   public record Details(
       long time,
@@ -118,9 +127,14 @@ public record Manifest(
       String capacity,
       boolean isAccepted,
       boolean isEphemeral,
-      long entries) {
+      long entries,
+      String hostPath) {
+    public Details {
+      hostPath = Objects.requireNonNullElse(hostPath, "");
+    }
+
     static Details ofSize(long bytes, long entries) {
-      return new Details(0, bytes, "", false, false, entries);
+      return new Details(0, bytes, "", false, false, entries, "");
     }
   }
 

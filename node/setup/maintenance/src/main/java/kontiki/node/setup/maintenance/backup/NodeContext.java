@@ -1,5 +1,6 @@
 package kontiki.node.setup.maintenance.backup;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,6 +24,13 @@ public record NodeContext(
   /** Returns the directory of the node's volumes. */
   Path volumes() {
     return layout.volumes(node);
+  }
+
+  /** Returns the file or directory with a volume's data. A bind mount's path may be a link. */
+  Path dataOf(NodeTask.Volume volume) throws IOException {
+    return volume.hostPath().isEmpty()
+        ? volumes().resolve(volume.handle())
+        : Path.of(volume.hostPath()).toRealPath();
   }
 
   /** Returns the node's current pods that use a PVC of a namespace. */

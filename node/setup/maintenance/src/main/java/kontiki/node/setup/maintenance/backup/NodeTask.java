@@ -70,6 +70,7 @@ public record NodeTask(
    * @param size the free space that it needs; null to write without a check
    * @param owner the JSON of the target's {@code VolumeOwner}, which is kept with replaced data;
    *     empty if it is unknown
+   * @param hostPath null unless the source is a copy of a bind mount
    */
   public record Restore(
       String snapshot,
@@ -77,10 +78,23 @@ public record NodeTask(
       String target,
       IfExists ifExists,
       @Nullable VolumeSize size,
-      String owner) {
+      String owner,
+      @Nullable HostPath hostPath) {
     public Restore {
       ifExists = Objects.requireNonNullElse(ifExists, IfExists.KEEP);
       owner = Objects.requireNonNullElse(owner, "");
+    }
+  }
+
+  /**
+   * The path on a node that a copy was made from.
+   *
+   * @param inPlace whether that path gets the data, and not the target's directory
+   */
+  public record HostPath(String path, boolean inPlace) {
+    public static @Nullable HostPath of(Manifest.VolumeCopy copy, boolean inPlace) {
+      String path = copy.details().hostPath();
+      return path.isEmpty() ? null : new HostPath(path, inPlace);
     }
   }
 
@@ -111,9 +125,12 @@ public record NodeTask(
    *
    * @param hasData whether its directory must exist
    * @param parent the snapshot with its last good copy; empty if it has none
+   * @param hostPath the node's path to copy in place of its directory; empty for none
    */
-  public record Volume(String handle, String claim, boolean hasData, String parent) {
+  public record Volume(
+      String handle, String claim, boolean hasData, String parent, String hostPath) {
     public Volume {
+      hostPath = Objects.requireNonNullElse(hostPath, "");
       parent = Objects.requireNonNullElse(parent, "");
     }
   }

@@ -68,6 +68,23 @@ public final class Restic {
   private static final String WORKING_DIRECTORY = "/proc/self/cwd/";
 
   /**
+   * Mounts paths under new names in an empty directory, and runs a program there. Only that program
+   * sees the mounts, and the kernel follows no link in them.
+   */
+  private static final String MOUNT_ENTRIES =
+      """
+      mount -t tmpfs -o mode=700 tmpfs "$0"
+      cd "$0"
+      while [ "$1" != -- ]; do
+        if [ -d "$1" ]; then mkdir "$2"; else touch "$2"; fi
+        mount --bind -o ro,nosymfollow "$1" "$2"
+        shift 2
+      done
+      shift
+      exec "$@"
+      """;
+
+  /**
    * How a host reaches the repositories of a destination.
    *
    * @param cache a directory for restic's files
@@ -202,14 +219,25 @@ public final class Restic {
   }
 
   Saved backup(Source source, List<String> tags, Deadline deadline) throws IOException {
+    return backup(source, List.of(), tags, deadline);
+  }
+
+  /**
+   * Saves files and directories under other names.
+   *
+   * @param paths what to save as each of the source's entries; empty for the entries themselves
+   */
+  Saved backup(Source source, List<Path> paths, List<String> tags, Deadline deadline)
+      throws IOException {
     List<String> arguments =
         new ArrayList<>(List.of("backup", "--json", "--one-file-system", "--host=kontiki"));
     arguments.add(source.parent().isEmpty() ? "--force" : "--parent=" + source.parent());
     tags.forEach(tag -> arguments.add("--tag=" + tag));
     arguments.addAll(source.entries());
     String activity = "saving " + source.subject();
+    Command command = command(arguments, source.directory(), true, deadline.remaining(), activity);
     Command.Result result =
-        host.run(command(arguments, source.directory(), true, deadline.remaining(), activity));
+        host.run(paths.isEmpty() ? command : withMounts(command, source, paths));
     if (result.exitCode() != EXIT_INCOMPLETE) {
       var _ = result.require(activity + " in " + repository);
     }
@@ -224,6 +252,25 @@ public final class Restic {
         summary.integer("total_bytes_processed", 0),
         summary.integer("data_added", 0),
         result.exitCode() == 0 ? List.of() : readErrors(source, result.errors()));
+  }
+
+  private Command withMounts(Command command, Source source, List<Path> paths) throws IOException {
+    // restic saves nothing that is inside its cache.
+    Path view = access.cache().resolveSibling("mounts");
+    host.createDirectory(view);
+    List<String> words = new ArrayList<>(List.of("sh", "-ec", MOUNT_ENTRIES, view.toString()));
+    for (int i = 0; i < paths.size(); i++) {
+      words.addAll(List.of(paths.get(i).toString(), source.entries().get(i)));
+    }
+    words.add("--");
+    words.addAll(command.words());
+    return new Command(
+        words, command.context(), command.timeout(), command.activity(), access.progress());
+  }
+
+  /** Returns whether the repository is a directory in a tree. */
+  boolean isBelow(Path tree) {
+    return repository.startsWith(tree + "/");
   }
 
   private List<ReadError> readErrors(Source source, String errors) throws IOException {

@@ -81,7 +81,7 @@ final class TaskPlanner {
           last.filter(copy -> copy.isGood() && copy.node().equals(node))
               .map(VolumeCopy::snapshot)
               .orElse("");
-      volumes.add(new Volume(each.handle(), each.claim(), each.hasData(), parent));
+      volumes.add(new Volume(each.handle(), each.claim(), each.hasData(), parent, each.hostPath()));
     }
     volumes.sort(
         Comparator.comparingLong(

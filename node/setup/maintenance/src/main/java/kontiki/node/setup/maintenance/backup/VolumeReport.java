@@ -64,7 +64,7 @@ public final class VolumeReport {
 
   private static List<String> row(VolumeCopy copy, String note, Instant now) {
     return List.of(
-        copy.claim(),
+        copy.subject(),
         copy.isGood() ? HumanDuration.of(Duration.between(copy.time(), now)) + " ago" : "none",
         copy.details().time() == 0 ? "-" : Units.formatSize(copy.details().bytes()),
         note);

@@ -1,12 +1,14 @@
 package kontiki.node.setup.maintenance.backup;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.ReplacedVolume;
 import kontiki.node.setup.host.system.ErrorText;
@@ -58,17 +60,19 @@ public final class VolumeRestorer {
   public void requireSpace(Manifest manifest, String node) throws IOException {
     List<VolumeSize> sizes = new ArrayList<>();
     for (VolumeCopy copy : manifest.volumes()) {
-      if (copy.node().equals(node) && !host.exists(target(copy.handle()))) {
+      if (copy.node().equals(node)
+          && copy.details().hostPath().isEmpty()
+          && !host.exists(target(copy.handle()))) {
         sizes.add(VolumeSize.of(copy));
       }
     }
     if (!sizes.isEmpty()) {
-      requireSpace(sizes.stream().reduce(VolumeSize::plus).orElseThrow());
+      requireSpace(root, sizes.stream().reduce(VolumeSize::plus).orElseThrow());
     }
   }
 
-  private void requireSpace(VolumeSize size) throws IOException {
-    Path existing = root;
+  private void requireSpace(Path directory, VolumeSize size) throws IOException {
+    Path existing = directory;
     while (!host.exists(existing) && existing.getParent() != null) {
       existing = existing.getParent();
     }
@@ -82,7 +86,7 @@ public final class VolumeRestorer {
     if (shortage.isPresent()) {
       throw new IOException(
           "%s has too little free space: %s. Free some, or use a larger disk"
-              .formatted(root, shortage.get()));
+              .formatted(directory, shortage.get()));
     }
   }
 
@@ -113,7 +117,8 @@ public final class VolumeRestorer {
                 copy.handle(),
                 NodeTask.IfExists.KEEP,
                 VolumeSize.of(copy),
-                "");
+                "",
+                NodeTask.HostPath.of(copy, true));
         progress.accept(
             restore(task).isNew()
                 ? "restored " + copy.describe(manifest)
@@ -127,29 +132,38 @@ public final class VolumeRestorer {
 
   NodeTask.Restored restore(NodeTask.Restore task) throws IOException {
     Path target = target(task.target());
+    NodeTask.HostPath hostPath = task.hostPath();
+    if (hostPath != null && hostPath.inPlace()) {
+      // Without the PVC's directory no pod starts, so it comes last.
+      NodeTask.Restored restored = restoreHostPath(task, Path.of(hostPath.path()));
+      host.createDirectory(target);
+      host.delete(NodeDiskDriver.missingMarker(target));
+      return restored;
+    }
     if (host.exists(target) && task.ifExists() == NodeTask.IfExists.KEEP) {
       return new NodeTask.Restored(false, "");
     }
-    if (snapshots == null) {
-      snapshots = restic.snapshots();
-    }
-    String source = String.valueOf(target(task.source()).getFileName());
-    // restic would succeed without restoring anything.
-    if (snapshots.stream().noneMatch(snapshot -> snapshot.has(task.snapshot(), source))) {
-      throw new IOException("the destination no longer has the data of volume " + source);
-    }
+    String source = requireInSnapshot(task);
     deleteLeftovers();
     if (task.size() != null) {
-      requireSpace(task.size());
+      requireSpace(root, task.size());
     }
     // A killed restic may still write to its own directory for a moment.
     Path staging = root.resolve(STAGING).resolve(Long.toHexString(host.nanoTime()));
     try {
       Path volume = staging.resolve(source);
       host.createDirectory(staging);
-      host.createDirectory(volume);
-      host.trees().assignQuota(volume, task.target());
+      if (hostPath == null) {
+        host.createDirectory(volume);
+        host.trees().assignQuota(volume, task.target());
+      }
       restic.restore(task.snapshot(), List.of(source), staging, "volume " + source);
+      if (hostPath != null && !host.isDirectory(volume)) {
+        Path file = staging.resolve("file");
+        host.move(volume, file);
+        host.createDirectory(volume);
+        host.move(file, volume.resolve(String.valueOf(Path.of(hostPath.path()).getFileName())));
+      }
       if (!host.isDirectory(volume)) {
         throw new IOException("the copy of volume " + source + " is not a directory");
       }
@@ -160,6 +174,58 @@ public final class VolumeRestorer {
       return new NodeTask.Restored(true, replaced);
     } finally {
       deleteLeftovers();
+    }
+  }
+
+  /** Returns the name of a task's data in its snapshot. */
+  private String requireInSnapshot(NodeTask.Restore task) throws IOException {
+    if (snapshots == null) {
+      snapshots = restic.snapshots();
+    }
+    String source = String.valueOf(target(task.source()).getFileName());
+    // restic would succeed without restoring anything.
+    if (snapshots.stream().noneMatch(snapshot -> snapshot.has(task.snapshot(), source))) {
+      throw new IOException("the destination no longer has the data of volume " + source);
+    }
+    return source;
+  }
+
+  /** Returns whether a bind mount's path is a file, or a directory that is not empty. */
+  public static boolean hasData(Path hostPath) throws IOException {
+    if (!Files.isDirectory(hostPath)) {
+      return Files.exists(hostPath);
+    }
+    try (Stream<Path> entries = Files.list(hostPath)) {
+      return entries.findAny().isPresent();
+    }
+  }
+
+  /** What the path had before stays beside it, under another name. */
+  private NodeTask.Restored restoreHostPath(NodeTask.Restore task, Path given) throws IOException {
+    boolean hadData = hasData(given);
+    if (hadData && task.ifExists() == NodeTask.IfExists.KEEP) {
+      return new NodeTask.Restored(false, "");
+    }
+    String source = requireInSnapshot(task);
+    // This fails for a link whose target is missing, such as a disk that is not mounted.
+    Path path = host.exists(given) ? given.toRealPath() : given;
+    Path staging = path.resolveSibling(STAGING + "-" + task.target());
+    host.delete(staging);
+    if (task.size() != null) {
+      requireSpace(staging, task.size());
+    }
+    try {
+      restic.restore(task.snapshot(), List.of(source), staging, "the bind mount " + path);
+      String replaced = hadData ? path + ".replaced-" + host.now().getEpochSecond() : "";
+      if (hadData) {
+        host.move(path, Path.of(replaced));
+      } else {
+        Files.deleteIfExists(path);
+      }
+      host.move(staging.resolve(source), path);
+      return new NodeTask.Restored(true, replaced);
+    } finally {
+      host.delete(staging);
     }
   }
 

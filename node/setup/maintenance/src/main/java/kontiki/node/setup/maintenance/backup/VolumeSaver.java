@@ -1,6 +1,7 @@
 package kontiki.node.setup.maintenance.backup;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,10 +65,16 @@ final class VolumeSaver {
     Map<String, List<Volume>> byNamespace = new LinkedHashMap<>();
     for (VolumeGroup group : task.groups()) {
       for (Volume volume : group.volumes()) {
-        if (isPresent(volume)) {
+        Optional<String> refusal = isPresent(volume) ? hostPathRefusal(volume) : Optional.empty();
+        if (refusal.isPresent()) {
+          fail(List.of(volume), refusal.get());
+        } else if (isPresent(volume)) {
           byNamespace
               .computeIfAbsent(group.namespace(), _ -> new ArrayList<>())
-              .add(hasParents ? volume : new Volume(volume.handle(), volume.claim(), true, ""));
+              .add(
+                  hasParents
+                      ? volume
+                      : new Volume(volume.handle(), volume.claim(), true, "", volume.hostPath()));
         } else if (volume.hasData()) {
           fail(List.of(volume), "its directory is missing on node " + context.node());
         }
@@ -80,6 +87,25 @@ final class VolumeSaver {
   private boolean isPresent(Volume volume) throws IOException {
     return NodeDisk.isHandle(volume.handle())
         && host.isDirectory(context.volumes().resolve(volume.handle()));
+  }
+
+  private Optional<String> hostPathRefusal(Volume volume) throws IOException {
+    if (volume.hostPath().isEmpty()) {
+      return Optional.empty();
+    }
+    String subject = "the bind mount " + volume.hostPath();
+    if (!Files.isDirectory(Path.of(volume.hostPath()))
+        && !Files.isRegularFile(Path.of(volume.hostPath()))) {
+      return Optional.of(
+          "%s is missing on node %s: restore the PVC, or delete it"
+              .formatted(subject, context.node()));
+    }
+    Path path = context.dataOf(volume);
+    return context.volumes().startsWith(path) || restic.isBelow(path)
+        ? Optional.of(
+            "%s contains the cluster's data or its backups: mount a smaller directory, or label the PVC %s=true"
+                .formatted(subject, BackupPlan.EXCLUDE))
+        : Optional.empty();
   }
 
   private void saveNamespace(String namespace, List<Volume> pending) {
@@ -141,7 +167,7 @@ final class VolumeSaver {
     Map<Volume, FileTrees.Summary> accepted = new LinkedHashMap<>();
     FileTrees.Space disk = host.trees().space(context.volumes());
     for (Volume volume : group.volumes()) {
-      List<Path> root = List.of(context.volumes().resolve(volume.handle()));
+      List<Path> root = List.of(context.dataOf(volume));
       FileTrees.Summary files =
           host.trees().summarize(root, Stopwatch.start(host).minus(RECENT).fileTimes(), deadline);
       long used = usedBytes.getOrDefault(group.namespace(), 0L);
@@ -175,7 +201,8 @@ final class VolumeSaver {
             copy.saved().id(),
             task.backup(),
             consistency,
-            Manifest.Details.ofSize(files.bytes(), files.entries())));
+            new Manifest.Details(
+                0, files.bytes(), "", false, false, files.entries(), volume.hostPath())));
     String pause =
         consistency == Consistency.PAUSED ? " for " + PauseEvents.seconds(copy.pause()) : "";
     context
@@ -183,7 +210,7 @@ final class VolumeSaver {
         .accept(
             "saved %s, %s, %s%s"
                 .formatted(
-                    volume.claim(),
+                    copies.getLast().subject(),
                     Units.formatSize(files.bytes()),
                     consistency.description(),
                     pause));

@@ -61,12 +61,44 @@ class BackupPlanTest {
   }
 
   private static Volume volume(String claim) {
-    return new Volume("pvc-" + claim, "shop/" + claim, true, "");
+    return new Volume("pvc-" + claim, "shop/" + claim, true, "", "");
   }
 
   private static VolumeGroup groupOf(Object... annotations) {
     PodHooks pod = pod("p", JsonObject.of(annotations), List.of("a"));
     return PodGroups.of(List.of(volume("a")), List.of(pod), 10).getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "shop, a, /srv/db, false, true",
+    "shop, a, /srv/db, true, false",
+    "shop, a, /srv/other, false, false",
+    "shop, b, /srv/db, false, false",
+    "other, a, /srv/db, false, false"
+  })
+  void aHostPathIsCopiedOnlyIfAPodWithItsPvcWritesToIt(
+      String namespace, String claim, String path, boolean readOnly, boolean isCopied) {
+    JsonObject pvc =
+        yaml(
+            "metadata: {namespace: shop, name: a, annotations: {compose.kontiki.io/host-path:"
+                + " /srv/db}}");
+    JsonObject pod =
+        yaml(
+            """
+            metadata: {namespace: %s}, spec: {volumes: [{name: a, persistentVolumeClaim: {claimName: %s}},
+              {name: b, hostPath: {path: %s}}], containers: [{volumeMounts: [{name: b, readOnly: %s}]}]}
+            """,
+            namespace, claim, path, readOnly);
+
+    BackupPlan plan =
+        HostPathClaims.confirm(
+            BackupPlan.of(List.of(pv("a", NodeDisk.DRIVER, "Bound")), List.of(pvc)),
+            List.of(pod),
+            new CopyHistory(Stream.of(), Set.of()));
+
+    assertThat(plan.volumes()).hasSize(isCopied ? 1 : 0);
+    assertThat(plan.omitted()).hasSize(isCopied ? 0 : 1);
   }
 
   @Test
@@ -184,7 +216,7 @@ class BackupPlanTest {
         """;
 
     assertThat(Json.read(details.getBytes(StandardCharsets.UTF_8), Manifest.Details.class))
-        .isEqualTo(new Manifest.Details(5, 7, "1Gi", true, false, 0));
+        .isEqualTo(new Manifest.Details(5, 7, "1Gi", true, false, 0, ""));
   }
 
   /** A node of 1.0.0 names all volumes of a group in one failure, and sends no details. */

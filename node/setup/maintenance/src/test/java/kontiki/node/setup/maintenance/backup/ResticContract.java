@@ -67,7 +67,8 @@ abstract class ResticContract {
 
   NodeTask.Restored restore(String snapshot, NodeTask.IfExists ifExists) throws IOException {
     return new VolumeRestorer(host, restic, volumes)
-        .restore(new NodeTask.Restore(snapshot, HANDLE, COPY, ifExists, new VolumeSize(5, 2), ""));
+        .restore(
+            new NodeTask.Restore(snapshot, HANDLE, COPY, ifExists, new VolumeSize(5, 2), "", null));
   }
 
   @Test

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.setup.host.system.Command;
+import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.TestHost;
+import kontiki.node.setup.maintenance.backup.NodeTask.IfExists;
 import org.junit.jupiter.api.Test;
 
 /** Runs the real restic. Its mount namespace needs root. */
@@ -42,6 +44,46 @@ class ResticTest extends ResticContract {
   }
 
   @Test
+  void aBindMountIsRestoredInPlaceOrAsAVolume() throws IOException {
+    Path directory = test.root().resolve("srv/db");
+    Path file = test.root().resolve("srv/acme.json");
+    test.write(directory.resolve("table"), "row");
+    test.write(file, "key");
+    String ofFile = "pvc-bbbbbbbbbb";
+    String snapshot =
+        restic
+            .backup(
+                new Restic.Source(volumes, List.of(HANDLE, ofFile), "", "bind mounts"),
+                List.of(directory, file),
+                List.of(),
+                Deadline.none(host))
+            .id();
+    test.write(directory.resolve("table"), "newer");
+    Files.delete(file);
+
+    assertThat(restoreBindMount(snapshot, HANDLE, directory, true, IfExists.KEEP).isNew())
+        .isFalse();
+    assertThat(directory.resolve("table")).hasContent("newer");
+    var _ = restoreBindMount(snapshot, ofFile, file, false, IfExists.KEEP);
+    assertThat(volumes.resolve(ofFile + "/acme.json")).hasContent("key");
+    assertThat(file).doesNotExist();
+    var _ = restoreBindMount(snapshot, ofFile, file, true, IfExists.KEEP);
+    assertThat(file).hasContent("key");
+    String replaced =
+        restoreBindMount(snapshot, HANDLE, directory, true, IfExists.REPLACE).replaced();
+    assertThat(directory.resolve("table")).hasContent("row");
+    assertThat(Path.of(replaced, "table")).hasContent("newer");
+  }
+
+  private NodeTask.Restored restoreBindMount(
+      String snapshot, String handle, Path path, boolean inPlace, IfExists ifExists)
+      throws IOException {
+    var hostPath = new NodeTask.HostPath(path.toString(), inPlace);
+    return new VolumeRestorer(host, restic, volumes)
+        .restore(new NodeTask.Restore(snapshot, handle, handle, ifExists, null, "", hostPath));
+  }
+
+  @Test
   void theLongestPathThatIsSavedIsRestored() throws IOException {
     String path = HANDLE + ("/" + "d".repeat(199)).repeat(19) + "/";
     path += "f".repeat(CopyRules.MAX_PATH_BYTES - path.length());
@@ -50,7 +92,7 @@ class ResticTest extends ResticContract {
     Path deep = volumes.resolve("d".repeat(200));
     var task =
         new NodeTask.Restore(
-            backup("", HANDLE).id(), HANDLE, HANDLE, NodeTask.IfExists.KEEP, null, "");
+            backup("", HANDLE).id(), HANDLE, HANDLE, NodeTask.IfExists.KEEP, null, "", null);
 
     new VolumeRestorer(host, restic, deep).restore(task);
 

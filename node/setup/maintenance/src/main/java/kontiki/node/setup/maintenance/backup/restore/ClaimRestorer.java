@@ -351,6 +351,10 @@ public final class ClaimRestorer {
               .formatted(ClaimVolumes.nodeOf(pv)));
     } else if (!restored.isNew()) {
       throw notRecreated(bare);
+    } else if (!restored.replaced().isEmpty() && ClaimVolumes.isInPlace(pv, copy)) {
+      context
+          .progress()
+          .accept(ErrorText.oneLine("the replaced data is in " + restored.replaced()));
     } else if (!restored.replaced().isEmpty()) {
       reportReplacedData(ClaimVolumes.nodeOf(pv), restored.replaced());
     }

@@ -117,6 +117,14 @@ record ClaimVolumes(BackupContext context) {
     }
   }
 
+  /** Only the original PVC restores a bind mount in place. Another gets its files as a volume. */
+  static boolean isInPlace(JsonObject pv, VolumeCopy copy) {
+    JsonObject claim = pv.objectOrEmpty("spec", "claimRef");
+    return !copy.details().hostPath().isEmpty()
+        && copy.claim()
+            .equals(claim.stringOrEmpty("namespace") + "/" + claim.stringOrEmpty("name"));
+  }
+
   /** Restores a copy as the directory of a PV. Returns null if the node runs release 1.0.0. */
   NodeTask.@Nullable Restored fill(
       JsonObject pv,
@@ -140,7 +148,8 @@ record ClaimVolumes(BackupContext context) {
                 BackupPlan.handleOf(pv),
                 ifExists,
                 options.checksSpace() ? VolumeSize.of(copy) : null,
-                ownerOf(pv)));
+                ownerOf(pv),
+                NodeTask.HostPath.of(copy, isInPlace(pv, copy))));
     NodeChannel.Outcome outcome = context.nodes().tryRun(node, task, context.progress());
     if (!outcome.error().isEmpty()) {
       throw new IOException("node " + node + ": " + outcome.error());

@@ -110,8 +110,10 @@ final class HostData {
       boolean isComplete =
           claims.keySet().stream().allMatch(handle -> Files.exists(directory.resolve(handle)));
       Set<String> deleted = isComplete ? Set.of() : deletedVolumes(node).keySet();
-      claims.forEach((handle, claim) ->
-          volumes.add(new Volume(node, handle, claim, origin(node, handle, deleted))));
+      for (Map.Entry<String, String> claim : claims.entrySet()) {
+        String handle = claim.getKey();
+        volumes.add(new Volume(node, handle, claim.getValue(), origin(node, handle, deleted)));
+      }
     }
     for (Volume volume : volumes) {
       command.out().printf("%s: %s%n", volume.origin().description, volume.claim());
@@ -159,8 +161,11 @@ final class HostData {
     return backup.flatMap(whole -> whole.copyOf(handle)).filter(copy -> copy.node().equals(node));
   }
 
-  private Origin origin(String node, String handle, Set<String> deleted) {
-    if (Files.exists(target.layout().volumes(node).resolve(handle))) {
+  private Origin origin(String node, String handle, Set<String> deleted) throws IOException {
+    String hostPath = copyOn(node, handle).map(copy -> copy.details().hostPath()).orElse("");
+    if (!hostPath.isEmpty() && !VolumeRestorer.hasData(Path.of(hostPath))) {
+      return Origin.BACKUP;
+    } else if (Files.exists(target.layout().volumes(node).resolve(handle))) {
       return Origin.NODE;
     } else if (deleted.contains(handle)) {
       return Origin.DELETED;
