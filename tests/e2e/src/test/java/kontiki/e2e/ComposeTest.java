@@ -3,6 +3,7 @@ package kontiki.e2e;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.compose.ApplicationScenarios;
 import kontiki.e2e.compose.ComposeCluster;
+import kontiki.e2e.compose.DataScenarios;
 import kontiki.e2e.compose.OperationScenarios;
 import kontiki.e2e.compose.StackScenarios;
 import org.junit.jupiter.api.Nested;
@@ -19,6 +20,13 @@ class ComposeTest {
   @Nested
   class Applications extends ApplicationScenarios {
     Applications() {
+      super(CLUSTER);
+    }
+  }
+
+  @Nested
+  class Data extends DataScenarios {
+    Data() {
       super(CLUSTER);
     }
   }

@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
       ComposePullCommand.class,
       ComposeBuildCommand.class,
       ComposeCpCommand.class,
+      ComposeImportCommand.class,
       ComposePortCommand.class,
       ComposeTopCommand.class,
       ComposeVersionCommand.class,

@@ -122,6 +122,7 @@ final class ComposeDownCommand extends AbstractComposeCommand {
                         : "its profile is not enabled."));
       }
       if (volumes) {
+        remover.removeAnonymousVolumes(selected);
         remover.removeVolumes(
             files
                 .map(project -> new VolumeGroups(project).ofEnabledServices())

@@ -15,6 +15,7 @@ import kontiki.orchestrator.cli.stream.ContainerStreams;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.BindMountLabeler;
+import kontiki.orchestrator.compose.run.ClusterFactsReader;
 import kontiki.orchestrator.compose.run.ImageChecker;
 import kontiki.orchestrator.compose.run.OneOffContainer;
 import kontiki.orchestrator.compose.run.ProjectApplier;
@@ -57,6 +58,7 @@ final class ComposeRunCommand extends AbstractComposeCommand {
   @Mixin private final ProcessOptions process = new ProcessOptions();
   @Mixin private final TranslationOptions translation = new TranslationOptions();
   @Mixin private final BuilderOptions builder = new BuilderOptions();
+  @Mixin private final ImageConfigOption imageConfig = new ImageConfigOption();
   @Mixin private final WaitTimeoutOption timeout = new WaitTimeoutOption();
 
   @Option(names = "--rm", description = "Delete the container when it exits.")
@@ -202,9 +204,10 @@ final class ComposeRunCommand extends AbstractComposeCommand {
     var options =
         translation.resolve(local ? BindMounts.LOCAL : BindMounts.COPY, Map.of(), LiveState.NONE);
     Map<String, ProjectObject> existing = client.workloads();
-    List<ServicePlan> plans = translate(project, options, translation);
     ImageChecker images =
         new ImageChecker(client, InstantSource.system(), timeout.duration(), err(), this::warn);
+    var facts = new ClusterFactsReader(images);
+    List<ServicePlan> drafts = translate(facts.assume(project), options, translation);
     for (String key : project.services().keySet()) {
       if (project.allServices().get(key, "build").isSet()
           && (key.equals(service) || !existing.containsKey(ObjectNames.dnsLabel(key)))
@@ -212,6 +215,8 @@ final class ComposeRunCommand extends AbstractComposeCommand {
         builder.build(project, List.of(key), client, err(), true);
       }
     }
+    List<ServicePlan> plans =
+        translate(facts.readForRun(project, drafts, imageConfig.optional), options, translation);
     if (options.seLinux() && options.bindMounts() == BindMounts.LOCAL) {
       BindMountLabeler.label(project);
     }

@@ -13,6 +13,7 @@ import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.BindMountLabeler;
+import kontiki.orchestrator.compose.run.ClusterFactsReader;
 import kontiki.orchestrator.compose.run.ImageChecker;
 import kontiki.orchestrator.compose.run.ProjectApplier;
 import kontiki.orchestrator.compose.run.ProjectClient;
@@ -20,6 +21,7 @@ import kontiki.orchestrator.compose.run.ProjectRemover;
 import kontiki.orchestrator.compose.run.ProjectRollout;
 import kontiki.orchestrator.compose.run.ServiceTable;
 import kontiki.orchestrator.compose.run.SharedNetworks;
+import kontiki.orchestrator.compose.run.VolumeMigrator;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
@@ -47,6 +49,7 @@ final class ComposeUpCommand extends AbstractComposeCommand {
   @Mixin private final TranslationOptions translation = new TranslationOptions();
   @Mixin private final WaitTimeoutOption timeout = new WaitTimeoutOption();
   @Mixin private final BuilderOptions builder = new BuilderOptions();
+  @Mixin private final ImageConfigOption imageConfig = new ImageConfigOption();
 
   @Parameters(paramLabel = "SERVICE", description = "Only these services and their dependencies.")
   private List<String> services = List.of();
@@ -93,6 +96,13 @@ final class ComposeUpCommand extends AbstractComposeCommand {
           "Replace the pods of the given services, or of all, even if nothing has changed.")
   private boolean forceRecreate;
 
+  @Option(
+      names = {"-V", "--renew-anon-volumes"},
+      description =
+          "Like --force-recreate, but also give those services new, empty anonymous volumes. The"
+              + " old ones are kept until 'down --volumes'.")
+  private boolean renewVolumes;
+
   private boolean pullAll;
 
   @Option(
@@ -122,21 +132,31 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       boolean local = client.nodesAreLocal();
       BindMounts mode = local ? BindMounts.LOCAL : BindMounts.COPY;
       translation.seLinux |= client.hasSeLinuxNode();
+      var checker =
+          new ImageChecker(client, InstantSource.system(), timeout.duration(), out(), this::warn);
+      var facts = new ClusterFactsReader(checker);
       // Translate first, so that errors appear before a long build.
       List<ServicePlan> plans =
-          translate(project, translation.resolve(mode, Map.of(), LiveState.NONE), translation);
+          translate(
+              facts.assume(project),
+              translation.resolve(mode, Map.of(), LiveState.NONE),
+              translation);
       Map<String, String> imageIds =
           build
               ? builder.build(project, project.services().keySet(), client, out(), false)
               : Map.of();
       LiveState live = client.liveState(servicesToRecreate(client, plans));
       var options = translation.resolve(mode, imageIds, live);
-      plans = translate(project, options, translation);
+      Set<String> renewed = renewVolumes ? givenServices(plans) : Set.of();
+      plans =
+          translate(
+              facts.read(project, plans, renewed, imageConfig.optional), options, translation);
       if (options.seLinux() && options.bindMounts() == BindMounts.LOCAL) {
         BindMountLabeler.label(project);
       }
       out().println("Applying the project to the namespace " + client.namespace());
       ProjectApplier applier = new ProjectApplier(client, plans);
+      new VolumeMigrator(checker).migrate(applier, renewed);
       applier.prepare();
       new ProjectRemover(client, InstantSource.system(), timeout.duration(), out())
           .handleOrphans(project, removeOrphans, this::warn);
@@ -158,13 +178,17 @@ final class ComposeUpCommand extends AbstractComposeCommand {
         new HashSet<>(
             new ImageChecker(client, InstantSource.system(), timeout.duration(), out(), this::warn)
                 .outdatedServices(plans, pullAll));
-    if (forceRecreate) {
-      services.addAll(
-          this.services.isEmpty()
-              ? plans.stream().map(ServicePlan::name).toList()
-              : this.services.stream().map(ObjectNames::dnsLabel).toList());
+    if (forceRecreate || renewVolumes) {
+      services.addAll(givenServices(plans));
     }
     return services;
+  }
+
+  private Set<String> givenServices(List<ServicePlan> plans) {
+    return Set.copyOf(
+        services.isEmpty()
+            ? plans.stream().map(ServicePlan::name).toList()
+            : services.stream().map(ObjectNames::dnsLabel).toList());
   }
 
   private List<JsonObject> scale(String name, ComposeNode service) {

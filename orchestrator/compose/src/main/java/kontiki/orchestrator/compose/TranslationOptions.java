@@ -37,16 +37,19 @@ final class TranslationOptions {
       names = "--bind-mounts",
       paramLabel = "MODE",
       description =
-          "'host' mounts the node's files; 'copy' mounts a read-only copy of files in the project"
-              + " directory (default: host, but copy for 'up' with nodes on other hosts).")
+          "'host' mounts the node's files, and keeps a pod that writes them on its node; 'shared'"
+              + " lets it move, for paths that all nodes share; 'copy' mounts a read-only copy of"
+              + " files in the project directory (default: host, but copy for 'up' with nodes on"
+              + " other hosts).")
   void bindMounts(String mode) {
     bindMounts =
         switch (mode) {
           case "host" -> BindMounts.HOST;
+          case "shared" -> BindMounts.SHARED;
           case "copy" -> BindMounts.COPY;
           default ->
               throw new ParameterException(
-                  spec.commandLine(), "--bind-mounts must be host or copy");
+                  spec.commandLine(), "--bind-mounts must be host, shared or copy");
         };
   }
 

@@ -35,6 +35,8 @@ services:
   files:
     <<: *service
     read_only: true
+    healthcheck: {disable: true} # The image's check writes a file.
+    user: root:staff
     tmpfs: /scratch:size=1m
     shm_size: 8m
     volumes: ["./app.env:/app.env:ro", ./shared:/shared, "data:/data:ro"]

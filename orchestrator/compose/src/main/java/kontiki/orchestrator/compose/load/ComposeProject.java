@@ -26,6 +26,18 @@ public record ComposeProject(
     return new ComposeProject(mark.apply(model), directory, variables, mark.apply(fullModel));
   }
 
+  /** Returns the project with some keys of a service replaced. */
+  public ComposeProject withServiceKeys(String service, JsonObject keys) {
+    ComposeNode changed = allServices().get(service);
+    for (String key : keys.keys()) {
+      changed = changed.with(key, ComposeNode.of(changed.get(key).location(), keys.get(key)));
+    }
+    ComposeNode result = changed;
+    UnaryOperator<ComposeNode> replace =
+        root -> root.update("services", all -> all.update(service, _ -> result));
+    return new ComposeProject(replace.apply(model), directory, variables, replace.apply(fullModel));
+  }
+
   public ComposeNode allServices() {
     return fullModel.get("services");
   }

@@ -38,8 +38,8 @@ public record ImageChecker(
   static final String LABEL = "compose.kontiki.io/image-check";
 
   private static final Duration TIMEOUT_WITHOUT_PULL = Duration.ofSeconds(30);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-  private static final Set<String> PULL_ERRORS =
+  static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  static final Set<String> PULL_ERRORS =
       Set.of("ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName");
 
   /**
@@ -236,18 +236,22 @@ public record ImageChecker(
                 reason));
   }
 
+  private ProjectObject pod(Check check) {
+    return pod(check.node(), check.image(), check.pull() ? "Always" : "Never");
+  }
+
   /**
    * The pod is allowed by the restricted Pod Security Standard, and by a quota with room for it.
    */
-  private ProjectObject pod(Check check) {
+  ProjectObject pod(String node, String image, String pullPolicy) {
     JsonObject container =
         JsonObject.of(
             "name",
             "check",
             "image",
-            check.image(),
+            image,
             "imagePullPolicy",
-            check.pull() ? "Always" : "Never",
+            pullPolicy,
             "command",
             List.of("/.kontiki-image-check"));
     container
@@ -266,7 +270,7 @@ public record ImageChecker(
         .put("name", "image-check-" + UUID.randomUUID())
         .put("labels", JsonObject.of(LABEL, client.project()));
     pod.ensureObject("spec")
-        .put("nodeName", check.node())
+        .put("nodeName", node)
         .put("containers", List.of(container))
         .put("restartPolicy", "Never")
         .put("terminationGracePeriodSeconds", 0)

@@ -16,13 +16,19 @@ import kontiki.orchestrator.compose.translate.ServicePlan;
 
 /** Applies a project's objects. It never changes an object that lacks the project's label. */
 public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
-  /** Checks all objects, with a server-side dry run, and then applies all but the workloads. */
-  public void prepare() {
+  /** Checks all objects, with a server-side dry run. */
+  public void check() {
     client.ensureNamespace();
     plans.forEach(plan -> plan.external().forEach(this::checkExternal));
     plans.forEach(plan -> checkOtherKinds(plan.workload()));
     plans.forEach(plan -> plan.objects().forEach(this::check));
     plans.forEach(new VolumePlacer(client)::check);
+  }
+
+  /** Checks all objects, and then applies all but the workloads. */
+  public void prepare() {
+    check();
+    plans.forEach(new VolumePlacer(client)::placeBindMounts);
     Set<String> external =
         plans.stream()
             .flatMap(plan -> plan.external().stream())

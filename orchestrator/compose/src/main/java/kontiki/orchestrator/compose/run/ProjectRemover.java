@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.base.time.Poller;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.translate.AnonymousVolumes;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
@@ -79,8 +81,22 @@ public record ProjectRemover(
     ImageChecker.listPods(client).forEach(client::delete);
   }
 
+  /** Leaves out the PVCs of bind mounts, which must last as long as the files on the node. */
   public List<String> volumes() {
-    return client.list(ObjectKind.PVC).stream().map(ProjectObject::name).toList();
+    return client.list(ObjectKind.PVC).stream()
+        .filter(pvc -> pvc.text("metadata", "annotations", BackupCoverage.HOST_PATH).isEmpty())
+        .map(ProjectObject::name)
+        .toList();
+  }
+
+  /** Deletes the anonymous volumes of services that have been deleted. */
+  public void removeAnonymousVolumes(Set<String> services) throws InterruptedException {
+    removeVolumes(
+        client.list(ObjectKind.PVC).stream()
+            .filter(pvc ->
+                services.contains(pvc.text("metadata", "labels", AnonymousVolumes.SERVICE_LABEL)))
+            .map(ProjectObject::name)
+            .collect(Collectors.toSet()));
   }
 
   /** Deletes PVCs, except those that a remaining service mounts. */

@@ -89,7 +89,7 @@ final class ContainerTranslator {
     ComposeNode check = service.get("healthcheck");
     if (!hasTest(check)) {
       if (!isDisabled(check)) {
-        service.diagnostics().ignore(check, "an image's HEALTHCHECK is not run; add a test");
+        service.diagnostics().ignore(check, "no HEALTHCHECK of the image is known; add a test");
       }
       return;
     }

@@ -48,6 +48,8 @@ public final class ProjectTranslator {
     LOCAL,
     /** The user provides the same paths on the nodes. */
     HOST,
+    /** All nodes have the same files at these paths, so a pod may move to another node. */
+    SHARED,
     /** Files in the project directory are copied into Secrets. */
     COPY
   }
@@ -74,12 +76,15 @@ public final class ProjectTranslator {
         });
     List<ServicePlan> plans = new ArrayList<>();
     SizeLimit size = new SizeLimit();
-    VolumeGroups groups = new VolumeGroups(project);
+    VolumeGroups groups = new VolumeGroups(project, options.bindMounts());
     List<ServiceContext> services =
         project.services().keySet().stream()
             .map(key -> new ServiceContext(project, key, options, diagnostics, size))
             .toList();
-    services.forEach(service -> plans.add(service(service, serviceOwners, groups)));
+    for (ServiceContext service : services) {
+      plans.add(service(service, serviceOwners, groups));
+      ClusterFacts.of(service.get()).annotate(plans.getLast().workload());
+    }
     return plans;
   }
 
@@ -99,7 +104,7 @@ public final class ProjectTranslator {
     JsonObject container = ContainerTranslator.translate(service);
     JsonObject pod = PodTranslator.translate(service, container);
     VolumeTranslator volumes = new VolumeTranslator(service, pod, container);
-    volumes.translate();
+    volumes.translate(groups.binds());
     SeLinuxLabels.translate(service, pod);
     PortTranslator ports = new PortTranslator(service, serviceOwners);
     ports.translate(container);
@@ -150,8 +155,8 @@ public final class ProjectTranslator {
                 .warn(
                     condition,
                     key
-                        + " has no healthcheck test, and an image's HEALTHCHECK is not run, so it"
-                        + " is healthy once it runs");
+                        + " has no health check in the file, and none is known of its image, so"
+                        + " it is healthy once it runs");
           }
         });
   }

@@ -48,7 +48,7 @@ public final class SeLinuxLabels {
       boolean isOnOtherHost =
           switch (service.options().bindMounts()) {
             case LOCAL -> false;
-            case HOST -> true;
+            case HOST, SHARED -> true;
             case COPY -> !bind.source().startsWith(project.directory());
           };
       if (isOnOtherHost) {

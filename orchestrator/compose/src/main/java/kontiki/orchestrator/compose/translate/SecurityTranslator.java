@@ -5,12 +5,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import kontiki.base.SafeSysctls;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ImageInspection.Accounts;
+import kontiki.orchestrator.client.ImageInspection.User;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
 /** Translates a service's user and privileges. A restriction that cannot be kept is refused. */
-final class SecurityTranslator {
+public final class SecurityTranslator {
+  private static final String KNOWN_ID = "root|[0-9]{1,10}";
+
   /** Docker sets these, so that every user can listen on low ports and use ping. */
   private static final Map<String, String> DEFAULT_SYSCTLS =
       Map.of(
@@ -27,18 +33,12 @@ final class SecurityTranslator {
         pod.ensureObject("securityContext")
             .put("seccompProfile", JsonObject.of("type", "RuntimeDefault"));
     for (ComposeNode group : service.get("group_add").items()) {
-      id(service, group, group.text()).ifPresent(podContext.ensureList("supplementalGroups")::add);
+      id(service, group, group.text(), SecurityTranslator::groupId)
+          .ifPresent(podContext.ensureList("supplementalGroups")::add);
     }
     addSysctls(service, podContext);
     JsonObject context = new JsonObject();
-    ComposeNode user = service.get("user");
-    if (user.isSet()) {
-      String[] ids = user.text().split(":", 2);
-      id(service, user, ids[0]).ifPresent(id -> context.put("runAsUser", id));
-      if (ids.length == 2) {
-        id(service, user, ids[1]).ifPresent(id -> context.put("runAsGroup", id));
-      }
-    }
+    addUser(service, context);
     ContainerTranslator.copy(service.get("privileged"), context, "privileged");
     ContainerTranslator.copy(service.get("read_only"), context, "readOnlyRootFilesystem");
     for (String change : List.of("add", "drop")) {
@@ -89,16 +89,63 @@ final class SecurityTranslator {
         });
   }
 
-  private static Optional<Long> id(ServiceContext service, ComposeNode key, String text) {
-    if (text.matches("root|[0-9]{1,10}")) {
+  /** As in Docker, a user's name also selects its primary group. */
+  private static void addUser(ServiceContext service, JsonObject context) {
+    ComposeNode user = service.get("user");
+    String[] names = user.text().split(":", 2);
+    if (!names[0].isEmpty()) {
+      id(service, user, names[0], (all, name) -> account(all, name).map(User::uid))
+          .ifPresent(id -> context.put("runAsUser", id));
+    }
+    Optional<Long> group =
+        names.length == 2 && !names[1].isEmpty()
+            ? id(service, user, names[1], SecurityTranslator::groupId)
+            : ClusterFacts.of(service.get())
+                .accounts()
+                .flatMap(all -> account(all, names[0]))
+                .map(User::gid);
+    group.ifPresent(id -> context.put("runAsGroup", id));
+  }
+
+  private static Optional<User> account(Accounts all, String name) {
+    return Optional.ofNullable(all.users().get(name));
+  }
+
+  private static Optional<Long> groupId(Accounts all, String name) {
+    return Optional.ofNullable(all.groups().get(name));
+  }
+
+  /** Returns the users and groups of a service that must be looked up in its image. */
+  public static List<String> accountNames(ComposeNode service) {
+    return Stream.concat(
+            Stream.of(service.get("user").text().split(":", 2)),
+            service.get("group_add").texts().stream())
+        .filter(name -> !name.isEmpty() && !name.matches(KNOWN_ID))
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<Long> id(
+      ServiceContext service,
+      ComposeNode key,
+      String text,
+      BiFunction<Accounts, String, Optional<Long>> lookUp) {
+    if (text.matches(KNOWN_ID)) {
       return Optional.of(text.equals("root") ? 0 : Long.parseLong(text));
     }
-    service
-        .diagnostics()
-        .refuse(
-            key,
-            "a pod needs numeric IDs such as 999:999; run 'id NAME' in the image to find them");
-    return Optional.empty();
+    Optional<Accounts> accounts = ClusterFacts.of(service.get()).accounts();
+    Optional<Long> id = accounts.flatMap(all -> lookUp.apply(all, text));
+    if (id.isEmpty()) {
+      service
+          .diagnostics()
+          .refuse(
+              key,
+              (accounts.isPresent()
+                      ? "the image does not define the name " + text
+                      : "no node has read the image, so the name " + text + " has no ID")
+                  + "; use numeric IDs such as 999:999");
+    }
+    return id;
   }
 
   private static void addOption(ServiceContext service, ComposeNode option, JsonObject context) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
@@ -18,11 +19,18 @@ public final class VolumeGroups {
   private static final String LABEL = "compose.kontiki.io/volume-group";
 
   private final ComposeProject project;
+  private final BindMountClaims binds;
   private final Map<String, SortedSet<String>> groupsByPvc = new HashMap<>();
 
-  /** Includes services that are not enabled, because they may be started later. */
+  /** Groups only the named volumes. */
   public VolumeGroups(ComposeProject project) {
+    this(project, ProjectTranslator.BindMounts.SHARED);
+  }
+
+  /** Includes services that are not enabled, because they may be started later. */
+  VolumeGroups(ComposeProject project, ProjectTranslator.BindMounts mode) {
     this.project = project;
+    this.binds = new BindMountClaims(project, mode);
     for (ComposeNode service : project.allServices().entries().values()) {
       SortedSet<String> group = new TreeSet<>();
       for (String pvc : pvcNames(service)) {
@@ -32,6 +40,10 @@ public final class VolumeGroups {
       }
       group.forEach(pvc -> groupsByPvc.put(pvc, group));
     }
+  }
+
+  BindMountClaims binds() {
+    return binds;
   }
 
   /** Returns the names of the PVCs in a service's group, or none if there is only one. */
@@ -67,11 +79,12 @@ public final class VolumeGroups {
 
   /** Leaves out external volumes, which may be reachable from all nodes. */
   private List<String> pvcNames(ComposeNode service) {
-    return service.get("volumes").items().stream()
-        .filter(mount -> mount.get("type").is("volume") && mount.get("source").isSet())
-        .map(mount -> mount.get("source").text())
-        .filter(key -> !project.fullModel().get("volumes", key, "external").isTrue())
-        .map(key -> VolumeTranslator.objectName(project, "volumes", key))
-        .toList();
+    Stream<String> named =
+        service.get("volumes").items().stream()
+            .filter(mount -> mount.get("type").is("volume") && mount.get("source").isSet())
+            .map(mount -> mount.get("source").text())
+            .filter(key -> !project.fullModel().get("volumes", key, "external").isTrue())
+            .map(key -> VolumeTranslator.objectName(project, "volumes", key));
+    return Stream.concat(named, binds.paths(service).stream().map(BindMountClaims::name)).toList();
   }
 }

@@ -19,17 +19,7 @@ import kontiki.orchestrator.compose.load.ProjectFiles;
 import kontiki.orchestrator.compose.load.ScalarTypes;
 
 /** Adds one service's volumes, secrets and configs to its pod. Not thread-safe. */
-final class VolumeTranslator {
-  /** Takes pairs of an image directory and a volume, and fills empty volumes as Docker does. */
-  private static final String COPY_SCRIPT =
-      """
-      while [ $# -gt 0 ]; do
-        files=$(ls -A "$2")
-        if [ -d "$1" ] && [ -z "${files#lost+found}" ]; then cp -a "$1/." "$2"; fi
-        shift 2
-      done
-      """;
-
+public final class VolumeTranslator {
   private final ServiceContext service;
   private final Diagnostics diagnostics;
   private final JsonObject pod;
@@ -48,7 +38,7 @@ final class VolumeTranslator {
   }
 
   /** Returns the name of a top-level resource, without the default prefix of the project. */
-  static String objectName(ComposeProject project, String section, String key) {
+  public static String objectName(ComposeProject project, String section, String key) {
     ComposeNode resource = project.fullModel().get(section, key);
     boolean hasDefaultName =
         !resource.get("external").isTrue() && resource.get("name").is(project.name() + "_" + key);
@@ -64,7 +54,7 @@ final class VolumeTranslator {
     return external;
   }
 
-  void translate() {
+  void translate(BindMountClaims binds) {
     for (ComposeNode mount : service.get("volumes").items()) {
       String target = mount.get("target").text();
       switch (mount.get("type").text()) {
@@ -92,21 +82,35 @@ final class VolumeTranslator {
         .get("configs")
         .items()
         .forEach(config -> addFile(config, "configs", ObjectKind.CONFIG_MAP, "/"));
+    for (String path : AnonymousVolumes.ofImage(service, mounts.keySet())) {
+      // The container runtime gives a one-off container these volumes by itself.
+      if (!service.isOneOff()) {
+        mountsToFill.add(addAnonymous(service.get("image").or(service.get("build")), path));
+      }
+    }
+    for (ProjectObject pvc : binds.pvcs(service)) {
+      objects.add(pvc);
+      addToPod("persistentVolumeClaim", JsonObject.of("claimName", pvc.name()));
+    }
     mounts.values().forEach(mount -> container.ensureList("volumeMounts").add(mount));
     if (!mountsToFill.isEmpty()) {
-      pod.ensureList("initContainers").add(copyContainer());
+      CopyContainer.addTo(service, pod, container, mountsToFill);
     }
   }
 
-  /** Adds a volume, unless the pod already has it, and returns its new mount. */
-  private JsonObject mount(ComposeNode key, String target, String type, JsonObject source) {
+  /** Adds a volume, unless the pod already has it, and returns its name. */
+  private String addToPod(String type, JsonObject source) {
     JsonArray volumes = pod.ensureList("volumes");
     String fresh = "volume-" + volumes.size();
     String name = type.equals("emptyDir") ? fresh : volumeNames.computeIfAbsent(source, _ -> fresh);
     if (name.equals(fresh)) {
       volumes.add(JsonObject.of("name", name, type, source));
     }
-    JsonObject mount = JsonObject.of("name", name, "mountPath", target);
+    return name;
+  }
+
+  private JsonObject mount(ComposeNode key, String target, String type, JsonObject source) {
+    JsonObject mount = JsonObject.of("name", addToPod(type, source), "mountPath", target);
     ContainerTranslator.copy(key.get("read_only"), mount, "readOnly");
     if (!target.startsWith("/") || mounts.put(target, mount) != null) {
       throw key.error("the target must be an absolute path that no other mount has");
@@ -119,14 +123,36 @@ final class VolumeTranslator {
     if (key.get("source").isSet()) {
       mount = mount(key, target, "persistentVolumeClaim", JsonObject.of("claimName", addPvc(key)));
     } else {
-      diagnostics.warn(
-          key, "an anonymous volume is deleted with its pod; name it to keep its data");
-      mount = mount(key, target, "emptyDir", new JsonObject());
+      mount = addAnonymous(key, target);
     }
     ContainerTranslator.copy(key.get("volume", "subpath"), mount, "subPath");
     if (!key.get("volume", "nocopy").isTrue() && !mount.has("subPath")) {
       mountsToFill.add(mount);
     }
+  }
+
+  private JsonObject addAnonymous(ComposeNode key, String target) {
+    if (AnonymousVolumes.arePersistent(service)) {
+      ProjectObject pvc = AnonymousVolumes.pvc(service, target);
+      objects.add(pvc);
+      return mount(key, target, "persistentVolumeClaim", JsonObject.of("claimName", pvc.name()));
+    }
+    if (!service.isOneOff()) {
+      diagnostics.warn(
+          key,
+          "the service can have several pods, so the anonymous volume %s is deleted with each pod; mount a named volume there to keep its data"
+              .formatted(target));
+    }
+    return mount(key, target, "emptyDir", new JsonObject());
+  }
+
+  /** A PVC outlasts its services, so it does not get their label. */
+  static ProjectObject newPvc(ServiceContext service, String name, String size) {
+    JsonObject spec = JsonObject.of("accessModes", List.of("ReadWriteOnce"));
+    spec.ensureObject("resources").ensureObject("requests").put("storage", size);
+    ProjectObject pvc = service.newObject(ObjectKind.PVC, name, "spec", spec);
+    pvc.json().ensureObject("metadata").ensureObject("labels").remove(ObjectNames.SERVICE_LABEL);
+    return pvc;
   }
 
   private String addPvc(ComposeNode mount) {
@@ -136,14 +162,9 @@ final class VolumeTranslator {
       diagnostics.refuse(
           volume.get("driver"), "create a PVC for this storage, and mark the volume as external");
     }
-    JsonObject spec = JsonObject.of("accessModes", List.of("ReadWriteOnce"));
-    spec.ensureObject("resources")
-        .ensureObject("requests")
-        .put("storage", service.options().volumeSize());
     ProjectObject pvc =
-        service.newObject(
-            ObjectKind.PVC, objectName(service.project(), "volumes", key), "spec", spec);
-    pvc.json().ensureObject("metadata").ensureObject("labels").remove(ObjectNames.SERVICE_LABEL);
+        newPvc(
+            service, objectName(service.project(), "volumes", key), service.options().volumeSize());
     service.annotate(pvc.json(), volume.get("labels"));
     if (volume.get("external").isTrue()) {
       external.add(pvc);
@@ -162,8 +183,7 @@ final class VolumeTranslator {
   private void addBindMount(ComposeNode key, String target) {
     Path source = Path.of(key.get("source").text()).normalize();
     ProjectTranslator.BindMounts mode = service.options().bindMounts();
-    if (mode == ProjectTranslator.BindMounts.COPY
-        && source.startsWith(service.project().directory())) {
+    if (BindMountClaims.isCopied(service.project(), service.get(), mode, source)) {
       addCopy(key, target);
       return;
     }
@@ -310,36 +330,5 @@ final class VolumeTranslator {
     ProjectObject object = ServiceSecrets.create(service, name, data, objects);
     objects.add(object);
     return object;
-  }
-
-  private JsonObject copyContainer() {
-    List<String> command = new ArrayList<>(List.of("sh", "-ec", COPY_SCRIPT, "sh"));
-    List<JsonObject> targets = new ArrayList<>();
-    for (JsonObject mount : mountsToFill) {
-      String path = "/.kontiki-volume-" + targets.size();
-      command.addAll(List.of(mount.string("mountPath", ""), path));
-      targets.add(JsonObject.of("name", mount.get("name"), "mountPath", path));
-    }
-    // Only root can keep the owners of the files.
-    JsonObject security =
-        JsonObject.of(
-            "runAsUser",
-            0,
-            "allowPrivilegeEscalation",
-            false,
-            "capabilities",
-            JsonObject.of(
-                "drop",
-                List.of("ALL"),
-                "add",
-                List.of("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID")));
-    JsonObject copier = JsonObject.of("name", ObjectNames.COPY_CONTAINER);
-    Stream.of("image", "imagePullPolicy", "resources")
-        .filter(container::has)
-        .forEach(field -> copier.put(field, JsonObject.deepCopyOf(container.get(field))));
-    return copier
-        .put("command", command.stream().map(ContainerTranslator::escape).toList())
-        .put("securityContext", security)
-        .put("volumeMounts", targets);
   }
 }

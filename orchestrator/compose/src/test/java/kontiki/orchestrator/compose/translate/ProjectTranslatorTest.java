@@ -205,7 +205,7 @@ class ProjectTranslatorTest {
         "container_name: my..web",
         "healthcheck: {retries: 1}",
         "networks: {default: {ipv4_address: 192.0.2.1}}",
-        "volumes: [/cache]"
+        "scale: 2, volumes: [/cache]"
       })
   void warns(String keys) throws IOException {
     web("restart: always, " + keys);
@@ -273,9 +273,9 @@ class ProjectTranslatorTest {
 
   @Test
   void keepsTheReadyPodsOfTheFirstRelease() throws IOException {
-    String released = "3935795d";
+    String released = "3bdab19f";
     project.web(
-        "restart: always, volumes: ['a:/a', 'b:/b', /cache], sysctls: [net.b=1, net.a=1]",
+        "restart: always, volumes: ['a:/a', 'b:/b'], sysctls: [net.b=1, net.a=1]",
         "volumes: {a: {}, b: {}}");
     assertThat(text(translate(new LiveState(Map.of(), Set.of(released), List.of())).getFirst()))
         .contains("template-hash:" + released, "claimName:a")
