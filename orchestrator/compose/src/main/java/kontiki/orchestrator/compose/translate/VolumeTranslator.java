@@ -90,7 +90,10 @@ public final class VolumeTranslator {
     }
     for (ProjectObject pvc : binds.pvcs(service)) {
       objects.add(pvc);
-      addToPod("persistentVolumeClaim", JsonObject.of("claimName", pvc.name()));
+      // Only for a mounted volume does the kubelet wait until a restore has finished.
+      JsonObject source = JsonObject.of("claimName", pvc.name());
+      mount(service.get("volumes"), "/." + pvc.name(), "persistentVolumeClaim", source)
+          .put("readOnly", true);
     }
     mounts.values().forEach(mount -> container.ensureList("volumeMounts").add(mount));
     if (!mountsToFill.isEmpty()) {
@@ -98,19 +101,15 @@ public final class VolumeTranslator {
     }
   }
 
-  /** Adds a volume, unless the pod already has it, and returns its name. */
-  private String addToPod(String type, JsonObject source) {
+  /** Adds a volume, unless the pod already has it, and returns its new mount. */
+  private JsonObject mount(ComposeNode key, String target, String type, JsonObject source) {
     JsonArray volumes = pod.ensureList("volumes");
     String fresh = "volume-" + volumes.size();
     String name = type.equals("emptyDir") ? fresh : volumeNames.computeIfAbsent(source, _ -> fresh);
     if (name.equals(fresh)) {
       volumes.add(JsonObject.of("name", name, type, source));
     }
-    return name;
-  }
-
-  private JsonObject mount(ComposeNode key, String target, String type, JsonObject source) {
-    JsonObject mount = JsonObject.of("name", addToPod(type, source), "mountPath", target);
+    JsonObject mount = JsonObject.of("name", name, "mountPath", target);
     ContainerTranslator.copy(key.get("read_only"), mount, "readOnly");
     if (!target.startsWith("/") || mounts.put(target, mount) != null) {
       throw key.error("the target must be an absolute path that no other mount has");

@@ -143,7 +143,7 @@ class ServiceDataTest {
     List<ServicePlan> plans = translate(BindMounts.HOST, keys, others);
 
     assertThat(plans)
-        .filteredOn(plan -> podSpec(plan).contains("claimName:bind.db-"))
+        .filteredOn(plan -> podSpec(plan).contains("mountPath:/.bind.db-"))
         .extracting(ServicePlan::name)
         .containsExactlyInAnyOrder("web", "reader");
     assertThat(
