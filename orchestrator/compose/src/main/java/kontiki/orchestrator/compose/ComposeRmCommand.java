@@ -41,7 +41,7 @@ final class ComposeRmCommand extends AbstractComposeCommand {
   @Option(
       names = {"-v", "--volumes"},
       description = "Also delete their anonymous volumes.")
-  boolean volumes;
+  private boolean volumes;
 
   @Parameters(paramLabel = "SERVICE", description = "Only these services.")
   private List<String> services = List.of();
@@ -72,6 +72,9 @@ final class ComposeRmCommand extends AbstractComposeCommand {
       ProjectRemover remover =
           new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
       remover.removeServices(selected);
+      if (volumes) {
+        remover.removeAnonymousVolumes(selected);
+      }
       new SharedNetworks(client, out(), this::warn).update(List.of());
       return 0;
     }
