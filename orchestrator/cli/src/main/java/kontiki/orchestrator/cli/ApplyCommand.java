@@ -3,54 +3,73 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ObjectPatch;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.PatchType;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code kontiki ctl apply}: applies manifests with server-side apply (KEP-555), which preserves
- * fields owned by other managers and reports conflicts. It can alternate with {@code kubectl apply}
- * on one object.
+ * {@code kontiki ctl apply}: creates or updates objects as {@code kubectl apply} does, so that the
+ * two can alternate on one object.
  */
 @Command(
     name = "apply",
     preprocessor = SubcommandPreprocessor.class,
-    description = "Create or update objects from manifests (server-side apply).",
+    description = "Create or update objects from manifests.",
     footer = {
       "",
       "Examples:",
       "  kontiki ctl apply -f app.yaml",
-      "  kontiki ctl apply -f manifests/ --force-conflicts",
+      "  kontiki ctl apply -f manifests/ --server-side --force-conflicts",
       "  kontiki ctl apply -R -f manifests/ --dry-run=server"
     })
 final class ApplyCommand extends AbstractCtlCommand {
-  private static final String DEFAULT_MANAGER = "kontiki";
+  /** Only for this manager does the API server allow a switch from and to client-side apply. */
+  private static final String SERVER_SIDE_MANAGER = "kubectl";
+
   private static final int MAX_TAKEOVER_ATTEMPTS = 5;
 
   @Mixin private final FilenameOptions files = new FilenameOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Option(
+      names = "--server-side",
+      description = "Use server-side apply, which fails if another manager owns a changed field.")
+  private boolean serverSide;
+
+  @Option(
       names = "--force-conflicts",
-      description = "Take ownership of fields that another manager owns.")
+      description = "In a server-side apply, take ownership of fields that another manager owns.")
   private boolean force;
 
   @Option(
       names = "--field-manager",
       paramLabel = "NAME",
-      description = "The field manager name (default: kontiki).")
-  private String manager = DEFAULT_MANAGER;
+      description = "With --server-side: the field manager name (default: kubectl).")
+  private String manager = SERVER_SIDE_MANAGER;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!serverSide && spec.commandLine().getParseResult().hasMatchedOption("--field-manager")) {
+      throw usageError(
+          "--field-manager needs --server-side, or the fields that others have applied would be"
+              + " removed");
+    }
+    if (serverSide && write.isClientDryRun()) {
+      throw usageError("--server-side needs the API server: use --dry-run=server");
+    }
     List<JsonObject> documents = files.readRequired();
     try (CtlApiConnection session = cluster.open()) {
       List<JsonObject> results = new ArrayList<>();
@@ -73,48 +92,75 @@ final class ApplyCommand extends AbstractCtlCommand {
     }
     String path = resource.path(namespace, name);
     JsonObject before = session.find(path).orElse(null);
-    // Another manager's manifest may have only a part of the object.
-    boolean likeKubectl = manager.equals(DEFAULT_MANAGER);
-    if (likeKubectl) {
-      // The next 'kubectl apply' learns from this annotation which fields to remove.
-      document.ensureObject("metadata").ensureObject("annotations");
-      LastAppliedAnnotation.update(document, document);
-    }
+    JsonObject annotated = document.deepCopy();
+    annotated.ensureObject("metadata").ensureObject("annotations");
+    LastAppliedAnnotation.update(annotated, annotated);
+    // Client-side apply cannot record a manifest that is too large for the annotation.
     JsonObject after;
     if (write.isClientDryRun()) {
-      after = document;
-    } else if (before == null || !likeKubectl) {
-      after = send(session, path, document, force);
-    } else if (write.isDryRun()) {
-      // A dry run cannot take over kubectl's fields, so it overwrites them, but no others.
-      after = send(session, path, document, true);
-      if (!force && KubectlFieldOwnership.othersLostFields(before, after, manager)) {
-        after = send(session, path, document, false);
-      }
+      after = annotated;
+    } else if (serverSide || lastApplied(annotated).isEmpty()) {
+      after = applyOnServer(session, path, document, before);
+    } else if (before == null) {
+      after =
+          session.send(
+              "POST",
+              resource.path(namespace) + clientSideQuery(),
+              CtlApiConnection.JSON,
+              annotated);
     } else {
-      // The server records the existing fields of an object without managers at the first apply.
-      boolean untracked =
-          before.listAt("metadata", "managedFields") == null
-              && before.at("metadata", "annotations", LastAppliedAnnotation.KEY) != null;
-      takeOver(
-          session, path, untracked ? send(session, path, resource.newObject(name), false) : before);
-      after = send(session, path, document, force);
+      ObjectPatch patch = ObjectPatch.of(original(before), annotated, before);
+      after =
+          patch.isEmpty()
+              ? before
+              : session.patch(path + clientSideQuery(), resource.kind(), patch);
     }
     if (!write.printsObjects()) {
       write.report(
           after,
-          before == null ? "created" : isUnchanged(before, after) ? "unchanged" : "configured");
+          serverSide
+              ? "serverside-applied"
+              : before == null
+                  ? "created"
+                  : isUnchanged(before, after) ? "unchanged" : "configured");
     }
     return after;
   }
 
-  private JsonObject send(
-      CtlApiConnection session, String path, JsonObject document, boolean forced) {
-    String query = write.query(manager) + "&fieldValidation=Strict&force=" + forced;
+  private String clientSideQuery() {
+    return write.query(ClientSideFieldOwnership.MANAGER) + "&fieldValidation=Strict";
+  }
+
+  private static String lastApplied(JsonObject object) {
+    return object.stringOrEmpty("metadata", "annotations", LastAppliedAnnotation.KEY);
+  }
+
+  /** Returns the manifest of the previous apply, or an empty object if there was none. */
+  private static JsonObject original(JsonObject live) {
+    try {
+      return lastApplied(live).isEmpty() ? new JsonObject() : Json.parseObject(lastApplied(live));
+    } catch (TreeSyntaxException e) {
+      throw new IllegalStateException(
+          "%s: the annotation %s is not a JSON object; remove it with 'kontiki ctl annotate'"
+              .formatted(ObjectPrinter.name(live), LastAppliedAnnotation.KEY),
+          e);
+    }
+  }
+
+  private JsonObject applyOnServer(
+      CtlApiConnection session, String path, JsonObject document, @Nullable JsonObject before) {
+    JsonObject after = send(session, path, document);
+    // Another manager's manifest may have only a part of the object.
+    boolean takesOver = before != null && manager.equals(SERVER_SIDE_MANAGER) && !write.isDryRun();
+    return takesOver && takeOver(session, path, after) ? send(session, path, document) : after;
+  }
+
+  private JsonObject send(CtlApiConnection session, String path, JsonObject document) {
+    String query = write.query(manager) + "&fieldValidation=Strict&force=" + force;
     try {
       return session.send("PATCH", path + query, PatchType.APPLY.contentType(), document);
     } catch (ApiException e) {
-      if (!e.isConflict() || forced || document.stringAt("metadata", "resourceVersion") != null) {
+      if (!e.isConflict() || force || document.stringAt("metadata", "resourceVersion") != null) {
         throw e;
       }
       throw new IllegalStateException(
@@ -124,16 +170,16 @@ final class ApplyCommand extends AbstractCtlCommand {
     }
   }
 
-  /** Takes over the fields that kubectl has applied. */
-  private void takeOver(CtlApiConnection session, String path, JsonObject live) {
+  /** Takes over the fields of a client-side apply, and returns whether there were any. */
+  private boolean takeOver(CtlApiConnection session, String path, JsonObject live) {
     JsonObject current = live;
     for (int attempt = 1; ; attempt++) {
       try {
-        KubectlFieldOwnership.transferPatch(current, manager)
-            .ifPresent(patch ->
-                session.send(
-                    "PATCH", path + write.query(manager), PatchType.MERGE.contentType(), patch));
-        return;
+        Optional<JsonObject> transfer = ClientSideFieldOwnership.transferPatch(current, manager);
+        transfer.ifPresent(patch ->
+            session.send(
+                "PATCH", path + write.query(manager), PatchType.MERGE.contentType(), patch));
+        return transfer.isPresent();
       } catch (ApiException e) {
         if (!e.isConflict() || attempt == MAX_TAKEOVER_ATTEMPTS) {
           throw e;

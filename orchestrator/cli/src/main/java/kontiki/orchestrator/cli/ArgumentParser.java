@@ -30,10 +30,11 @@ public final class ArgumentParser {
     return positional.subList(1, positional.size());
   }
 
-  /** Parses the values of a flag such as {@code --labels a=b,c=d}. An empty value adds none. */
+  /** Parses a flag such as {@code --labels a=b,c=d}. As in kubectl, its last value is used. */
   public static JsonObject labels(String flag, List<String> values) {
     List<String> texts =
-        values.stream()
+        values.reversed().stream()
+            .limit(1)
             .filter(value -> !value.isEmpty())
             .flatMap(value -> Stream.of(value.split(",", -1)))
             .toList();

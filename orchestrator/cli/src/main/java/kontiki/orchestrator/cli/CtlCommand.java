@@ -18,6 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code kontiki ctl}: manages the objects of a cluster, like kubectl. */
 @Command(
@@ -117,7 +118,21 @@ public final class CtlCommand implements Runnable {
     subcommands.forEach(subcommand ->
         commandSpec.addSubcommand(
             subcommand.name(),
-            new CommandLine(subcommand.command().get()).setOverwrittenOptionsAllowed(true)));
+            new CommandLine(subcommand.command().get())
+                .setOverwrittenOptionsAllowed(true)
+                .registerConverter(int.class, text -> Integer.valueOf(decimal(text)))
+                .registerConverter(Integer.class, text -> Integer.valueOf(decimal(text)))
+                .registerConverter(long.class, text -> Long.valueOf(decimal(text)))
+                .registerConverter(Long.class, text -> Long.valueOf(decimal(text)))));
+  }
+
+  /** Rejects a leading zero, because kubectl reads 010 as 8. */
+  private static String decimal(String text) {
+    if (!text.matches("[-+]?(0|[1-9][0-9]*)")) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a whole number without leading zeros");
+    }
+    return text;
   }
 
   @Override

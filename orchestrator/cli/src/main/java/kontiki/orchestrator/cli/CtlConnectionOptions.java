@@ -5,13 +5,19 @@ import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.client.ServerWarnings;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that select the cluster, the user and the namespace of a command. */
 public final class CtlConnectionOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
   @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
   @Option(
@@ -81,6 +87,7 @@ public final class CtlConnectionOptions {
    */
   public CtlApiConnection open() throws IOException {
     KubeConfig config = load();
-    return new CtlApiConnection(config, namespace(config));
+    return new CtlApiConnection(
+        config, namespace(config), ServerWarnings.printer(spec.commandLine().getErr()));
   }
 }

@@ -57,7 +57,9 @@ final class DeleteCommand extends AbstractCtlCommand {
   @Option(
       names = "--grace-period",
       paramLabel = "SECONDS",
-      description = "The time allowed for graceful termination (default: the object's own).")
+      description =
+          "The time allowed for graceful termination (default: the object's own). Without --force,"
+              + " 0 means 1.")
   private @Nullable Integer gracePeriodSeconds;
 
   @Option(
@@ -90,7 +92,7 @@ final class DeleteCommand extends AbstractCtlCommand {
   public Integer call() throws IOException, InterruptedException {
     List<JsonObject> documents = files.read();
     validate(!documents.isEmpty());
-    if ((force || Objects.equals(gracePeriodSeconds, 0)) && !write.isDryRun()) {
+    if (force && !write.isDryRun()) {
       err()
           .println(
               "Warning: a forced deletion does not wait for containers; they may keep running.");
@@ -212,7 +214,9 @@ final class DeleteCommand extends AbstractCtlCommand {
     if (force) {
       options.put("gracePeriodSeconds", 0L);
     } else if (gracePeriodSeconds != null && gracePeriodSeconds >= 0) {
-      options.put("gracePeriodSeconds", (long) gracePeriodSeconds);
+      // With 0, the object would be removed before its node confirms that the containers have
+      // stopped.
+      options.put("gracePeriodSeconds", Math.max(1L, gracePeriodSeconds));
     }
     if (write.isDryRun()) {
       options.put("dryRun", List.of("All"));

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import kontiki.base.time.Poller;
 import kontiki.orchestrator.client.internal.transport.FailoverTransport;
@@ -37,6 +39,7 @@ public final class ApiClient implements AutoCloseable {
 
   private final ApiTransport transport;
   private final RateLimiter limiter;
+  private final Consumer<List<String>> warningHeaders;
 
   /** Creates a client without a rate limit over the given transport. */
   public ApiClient(ApiTransport transport) {
@@ -44,8 +47,19 @@ public final class ApiClient implements AutoCloseable {
   }
 
   public ApiClient(ApiTransport transport, RateLimiter limiter) {
+    this(transport, limiter, _ -> {});
+  }
+
+  private ApiClient(
+      ApiTransport transport, RateLimiter limiter, Consumer<List<String>> warningHeaders) {
     this.transport = transport;
     this.limiter = limiter;
+    this.warningHeaders = warningHeaders;
+  }
+
+  /** Returns a client for the same connections that reports each response's Warning headers. */
+  public ApiClient withWarningHeaders(Consumer<List<String>> listener) {
+    return new ApiClient(transport, limiter, listener);
   }
 
   /**
@@ -146,6 +160,7 @@ public final class ApiClient implements AutoCloseable {
       limiter.acquire();
       ApiTransport.Answer response = transport.send(request);
       ProgressTracker.recordResponse();
+      warningHeaders.accept(response.headers("warning"));
       return response;
     } catch (IOException e) {
       throw ApiException.unreachable(transport.server(), e);

@@ -2,6 +2,8 @@ package kontiki.orchestrator.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,11 @@ public interface ApiTransport extends AutoCloseable {
     int status();
 
     @Nullable String header(String name);
+
+    /** Returns all values of a header that can be repeated. */
+    default List<String> headers(String name) {
+      return Stream.ofNullable(header(name)).toList();
+    }
 
     InputStream body();
 

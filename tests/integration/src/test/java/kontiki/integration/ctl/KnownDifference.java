@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.ManifestReader;
 
 /**
  * A difference between ctl and kubectl that is kept on purpose.
@@ -35,13 +34,8 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               refused("name may not be empty|not TYPE/NAME|invalid (resource name|namespace)")
                   .and(line("--dry-run|^events|^top"))),
           new KnownDifference(
-              "Numbers are decimal",
-              line("=(010|4294967296) ").and(KnownDifference::deletesNoMore)),
-          new KnownDifference(
-              "that another manager has set",
-              line("^apply")
-                  .and(KnownDifference::appliesToSharedObject)
-                  .and(KnownDifference::deletesNoMore)),
+              "A number with a leading zero",
+              line("=(010|4294967296) ").and(refused("Invalid value for option"))),
           new KnownDifference(
               "`my_app`", line("^create deploy.*=my_app").and(OutcomeComparison::sameCode)),
           new KnownDifference(
@@ -51,10 +45,6 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference(
               "An invalid `-o`",
               refused("").and(line("--output=(xml|json=x|jsonpath|jsonpath=\\{) "))),
-          new KnownDifference(
-              "Repeated `--labels`",
-              line("^(run|expose) .*(--labels|--selector)=.* \\2=")
-                  .and(KnownDifference::deletesNoMore)),
           new KnownDifference("conflicting values", refused("conflicting values")),
           new KnownDifference(
               "without objects, or with a syntax error",
@@ -99,7 +89,8 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               accepted("required argument for the logs").and(line("--since"))),
           new KnownDifference("`expose` of several objects", KnownDifference::exposesSeveral),
           new KnownDifference("`events -o name`", output("^events .*--output=name")),
-          new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
+          new KnownDifference(
+              "whenever the object stays the same", KnownDifference::findsObjectUnchanged),
           new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),
           new KnownDifference("also take `--dry-run`", accepted("unknown flag: --dry-run")),
           new KnownDifference(
@@ -107,14 +98,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               accepted("couldn't find any field")
                   .or(output("^get .*--sort-by").and(KnownDifference::differsOnlyInOrder))),
           new KnownDifference("`wait -A`", accepted("does not match the namespace \"\"")),
-          new KnownDifference(
-              "`delete --grace-period 0`",
-              line("^delete .*--grace-period=0 ")
-                  .and(OutcomeComparison::sameCode)
-                  .and(KnownDifference::deletesNoMore)),
-          new KnownDifference(
-              "`--field-manager`",
-              line("^apply .*--field-manager").and(KnownDifference::deletesNoMore)));
+          new KnownDifference("`--field-manager` without", refused("needs --server-side")));
 
   static Optional<KnownDifference> explaining(OutcomeComparison result) {
     return ALL.stream().filter(known -> known.explains.test(result)).findFirst();
@@ -152,15 +136,6 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
         .toList();
   }
 
-  /** An object of the manifests has been created, scaled or otherwise changed without apply. */
-  private static boolean appliesToSharedObject(OutcomeComparison result) {
-    return result.before().values().stream()
-        .filter(object -> ManifestReader.name(object).matches("app|top|nested"))
-        .flatMap(object -> object.ensureObject("metadata").objects("managedFields").stream())
-        .map(entry -> entry.string("operation") + " " + entry.string("manager"))
-        .anyMatch(owner -> !owner.matches("Apply kontiki|Update kubectl-client-side-apply"));
-  }
-
   private static boolean differsOnlyInOrder(OutcomeComparison result) {
     Function<ComparedCluster.Outcome, List<Integer>> characters =
         outcome -> result.output(outcome).chars().sorted().boxed().toList();
@@ -177,10 +152,15 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
         && deletesNoMore(result);
   }
 
-  private static boolean findsSecretUnchanged(OutcomeComparison result) {
-    String expected =
-        result.kubectl().out().replace("secret/app configured", "secret/app unchanged");
-    return output("^apply").test(result) && result.ctl().out().equals(expected);
+  private static boolean findsObjectUnchanged(OutcomeComparison result) {
+    return output("^apply").test(result)
+        && result
+            .ctl()
+            .out()
+            .replace(" unchanged", " configured")
+            .equals(result.kubectl().out().replace(" unchanged", " configured"))
+        && result.ctl().out().split(" unchanged", -1).length
+            > result.kubectl().out().split(" unchanged", -1).length;
   }
 
   private static boolean fails(ComparedCluster.Outcome outcome, String error) {

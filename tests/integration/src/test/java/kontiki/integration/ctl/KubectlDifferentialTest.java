@@ -36,6 +36,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -120,6 +121,9 @@ class KubectlDifferentialTest {
           same
               ? "same, " + (result.ctl().code() == 0 ? "succeeded" : "failed")
               : KnownDifference.explaining(result).map(KnownDifference::name).orElse("unexplained");
+      if (!result.sameWarnings() && result.sameCode() && result.sameObjects()) {
+        verdict = "unexplained";
+      }
       counts.merge(mixed ? "run by kubectl only" : verdict, 1, Integer::sum);
       if (verdict.equals("unexplained")) {
         unexplained.add((mixed ? "(kubectl in both clusters) " : "") + result);
@@ -212,9 +216,35 @@ class KubectlDifferentialTest {
     assertThat(tested.ctl(List.of(line.split(" "))).err()).contains(message);
   }
 
+  /** Runs the lines, which ';' separates, with both programs. Nothing at all may differ. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create secret generic app --from-literal=password=old; apply -f FILES/secret-1.yaml; apply"
+            + " -f FILES/secret-2.yaml",
+        "apply -f FILES/app-2.yaml; scale deploy/app --replicas=1; apply -f FILES/app-2.yaml",
+        "apply -f FILES/lists-1.yaml; apply -f FILES/lists-2.yaml; apply -f FILES/lists-1.yaml",
+        "create -f FILES/warnings.yaml; apply -f FILES/warnings.yaml --server-side",
+        "delete pod web --grace-period=0 --wait=false -o name",
+        "expose deploy/web --name=new --selector=a=1 --selector=b=2 --labels=a=1 --labels=b=2"
+      })
+  void hasTheSameEffectAndWarningsAsKubectl(String lines) throws Exception {
+    KubectlRunner.all(); // skips the test if there is no kubectl, which another thread cannot do
+    for (String text : lines.replace("FILES", files.toString()).split("; ", -1)) {
+      List<String> words = List.of(text.split(" "));
+      OutcomeComparison result =
+          compare(new Line(words.getFirst(), words.subList(1, words.size()), words), false);
+      assertThat(result.ctl().code()).as("%s", result).isZero();
+      assertThat(result)
+          .matches(OutcomeComparison::sameObjects, "same objects")
+          .matches(OutcomeComparison::sameOutput, "same output")
+          .matches(OutcomeComparison::sameWarnings, "same warnings");
+    }
+  }
+
   @Test
   void applyAlternatesWithKubectl() throws Exception {
-    for (String programs : List.of("kcckck", "ckkckc", "sccsc")) {
+    for (String programs : List.of("kcckck", "ckkckc", "sccsc", "cSkScS", "kSsSk")) {
       reset();
       for (int step = 0; step < programs.length(); step++) {
         List<String> apply = List.of("apply", "-f", files + "/app-" + (step % 3 + 1) + ".yaml");
@@ -228,15 +258,15 @@ class KubectlDifferentialTest {
             switch (programs.charAt(step)) {
               case 'c' -> tested.ctl(apply);
               case 'k' -> tested.kubectl(apply);
+              case 'S' -> tested.ctl(with(apply, "--server-side"));
               default -> tested.kubectl(with(apply, "--server-side"));
             };
+        boolean onServer = Character.toLowerCase(programs.charAt(step)) == 's';
+        Outcome expected = reference.kubectl(onServer ? with(apply, "--server-side") : apply);
         OutcomeComparison result =
-            new OutcomeComparison(
-                new Line("apply", apply, apply), before, outcome, reference.kubectl(apply));
+            new OutcomeComparison(new Line("apply", apply, apply), before, outcome, expected);
         assertThat(outcome.code()).as("%s, step %d: %s", programs, step, result).isZero();
-        assertThat(result.sameObjects() || programs.charAt(step) == 's')
-            .as("%s, step %d: %s", programs, step, result)
-            .isTrue();
+        assertThat(result.sameObjects()).as("%s, step %d: %s", programs, step, result).isTrue();
       }
     }
   }
@@ -257,8 +287,8 @@ class KubectlDifferentialTest {
   }
 
   @Test
-  void applyReportsConflictsWithOtherManagers() throws Exception {
-    List<String> apply = List.of("apply", "-f", files + "/app-2.yaml");
+  void serverSideApplyReportsConflictsWithOtherManagers() throws Exception {
+    List<String> apply = List.of("apply", "-f", files + "/app-2.yaml", "--server-side");
     tested.kubectl(apply);
     tested.kubectl(List.of("scale", "deployment/app", "--replicas=5"));
     for (String flag : List.of("--dry-run=server", "--dry-run=none")) {
@@ -266,7 +296,7 @@ class KubectlDifferentialTest {
           .contains(".spec.replicas", "--force-conflicts");
     }
     assertThat(tested.ctl(with(apply, "--force-conflicts")).out())
-        .contains("deployment.apps/app configured");
+        .contains("deployment.apps/app serverside-applied");
   }
 
   @Test
@@ -306,8 +336,10 @@ class KubectlDifferentialTest {
           .filter(word -> !word.matches("--output=.*|--show-managed-fields"))
           .toList();
     }
-    // kubectl's client-side apply always overwrites the fields of other managers.
-    return line.arguments().stream().filter(word -> !word.equals("--force-conflicts")).toList();
+    // A client-side apply always overwrites the fields of other managers.
+    return line.arguments().stream()
+        .filter(word -> line.has("--server-side") || !word.equals("--force-conflicts"))
+        .toList();
   }
 
   private static OutcomeComparison compare(Line line, boolean mixed) throws Exception {

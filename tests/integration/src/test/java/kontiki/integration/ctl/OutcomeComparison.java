@@ -35,6 +35,10 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
               "(?<=generated-|kube-api-access-)\\w{5}",
               "10\\.96\\.\\d+\\.\\d+",
               "\\b[3-6]\\d{4}\\b"));
+  private static final Pattern CLIENT_WARNING =
+      Pattern.compile(
+          "log search|forced deletion|Immediate deletion|deleting cluster-scoped|is missing the"
+              + " kubectl|previously managed with 'kubectl apply'|currently being deleted");
   private static final Pattern AGE = Pattern.compile("(?<= )(\\d+[smhdy])+(?=\\s)");
 
   /** kubectl exits with 1 where ctl exits with 2 for an invalid command line. */
@@ -48,6 +52,18 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
 
   boolean sameOutput() {
     return output(ctl).equals(output(kubectl));
+  }
+
+  boolean sameWarnings() {
+    return serverWarnings(ctl).equals(serverWarnings(kubectl));
+  }
+
+  private static List<String> serverWarnings(Outcome outcome) {
+    return outcome
+        .err()
+        .lines()
+        .filter(text -> text.startsWith("Warning: ") && !CLIENT_WARNING.matcher(text).find())
+        .toList();
   }
 
   boolean ctlChangedNothing() {

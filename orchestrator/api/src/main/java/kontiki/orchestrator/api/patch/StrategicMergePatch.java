@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StrategicMergePatch {
   static final String DIRECTIVE = "$patch";
-  private static final String RETAIN_KEYS = "$retainKeys";
-  private static final String DELETE_PREFIX = "$deleteFromPrimitiveList/";
-  private static final String ORDER_PREFIX = "$setElementOrder/";
+  static final String RETAIN_KEYS = "$retainKeys";
+  static final String DELETE_PREFIX = "$deleteFromPrimitiveList/";
+  static final String ORDER_PREFIX = "$setElementOrder/";
   private static final Set<String> DIRECTIVES = Set.of("replace", "delete", "merge");
 
   private StrategicMergePatch() {}

@@ -3,9 +3,12 @@ package kontiki.orchestrator.cli.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
@@ -17,7 +20,6 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.ContextClient;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.pki.ca.TerminalWriter;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.UpgradedConnection;
 import kontiki.pki.transport.streams.SpdyConnection;
@@ -39,18 +41,21 @@ public final class CtlApiConnection implements AutoCloseable {
   private final ApiClient client;
   private final ContextClient context;
   private final String namespace;
-  private final Consumer<String> warnings;
+  private final Consumer<List<String>> warningHeaders;
   private @Nullable ResourceDiscovery discovery;
 
   /** Prints the server's warnings on standard error. */
   public CtlApiConnection(KubeConfig config, String namespace) {
-    this(config, namespace, text -> System.err.println("Warning: " + TerminalWriter.escape(text)));
+    this(
+        config,
+        namespace,
+        ServerWarnings.printer(new PrintWriter(System.err, true, StandardCharsets.UTF_8)));
   }
 
   public CtlApiConnection(KubeConfig config, String namespace, Consumer<String> warnings) {
-    this.warnings = warnings;
+    this.warningHeaders = headers -> ServerWarnings.decode(headers).forEach(warnings);
     this.context = ContextClient.of(config);
-    this.client = ApiClient.connect(config, context, "kontiki");
+    this.client = ApiClient.connect(config, context, "kontiki").withWarningHeaders(warningHeaders);
     this.namespace = namespace;
   }
 
@@ -100,6 +105,18 @@ public final class CtlApiConnection implements AutoCloseable {
     }
   }
 
+  /** Sends a patch of an object. An error does not quote the values that it sets in a Secret. */
+  public JsonObject patch(String path, String kind, ObjectPatch patch) {
+    try {
+      return send(
+          ApiRequest.of("PATCH", path, patch.type().contentType(), Json.write(patch.body())));
+    } catch (ApiException e) {
+      throw patch.body() instanceof JsonObject changes
+          ? SecretOutputRedactor.redactError(e, changes.deepCopy().put("kind", kind))
+          : e;
+    }
+  }
+
   private JsonObject send(ApiRequest request) {
     try (ApiTransport.Answer response = client.raw(request)) {
       byte[] bytes = response.body().readNBytes(MAX_RESPONSE_BYTES);
@@ -112,10 +129,6 @@ public final class CtlApiConnection implements AutoCloseable {
             "TooLarge",
             "the response exceeds %d MiB: choose a namespace or a selector"
                 .formatted(MAX_RESPONSE_BYTES >> 20));
-      }
-      String warning = response.header("warning");
-      if (warning != null) {
-        warnings.accept(warning.replaceFirst("^299 \\S+ ", ""));
       }
       return Json.parseObject(bytes, JsonLimits.TRUSTED);
     } catch (IOException e) {
@@ -186,6 +199,7 @@ public final class CtlApiConnection implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     }
+    warningHeaders.accept(upgraded.headers().all("warning"));
     if (upgraded.isUpgraded()) {
       return new SpdyConnection(upgraded);
     }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
+import java.util.List;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.ContextClient;
@@ -68,6 +69,11 @@ public final class HttpTransport implements ApiTransport {
     @Override
     public @Nullable String header(String name) {
       return response.headers().first(name).orElse(null);
+    }
+
+    @Override
+    public List<String> headers(String name) {
+      return response.headers().all(name);
     }
 
     @Override

@@ -8,16 +8,20 @@ import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Transfers the fields that {@code kubectl apply} owns to another field manager, whose next apply
- * can then change or remove them. Pure.
+ * Transfers the fields that a client-side apply owns to another field manager, whose next apply can
+ * then change or remove them. Pure.
  */
-final class KubectlFieldOwnership {
+final class ClientSideFieldOwnership {
+  /** The field manager of ctl's client-side apply. */
+  static final String MANAGER = "kontiki-client-side-apply";
+
+  /** Up to release 1.1, ctl applied on the server as "kontiki". */
   private static final Set<String> APPLIERS =
-      Set.of("Apply kubectl", "Update kubectl-client-side-apply");
+      Set.of("Apply kontiki", "Update " + MANAGER, "Update kubectl-client-side-apply");
 
-  private KubectlFieldOwnership() {}
+  private ClientSideFieldOwnership() {}
 
-  /** Returns a merge patch for this version of the object, or empty if kubectl owns nothing. */
+  /** Returns a merge patch for this version of the object, or empty if there are no such fields. */
   static Optional<JsonObject> transferPatch(JsonObject live, String manager) {
     JsonObject metadata = live.ensureObject("metadata");
     List<JsonObject> entries = metadata.objects("managedFields");
@@ -44,14 +48,6 @@ final class KubectlFieldOwnership {
             "metadata",
             JsonObject.of(
                 "managedFields", kept, "resourceVersion", metadata.get("resourceVersion"))));
-  }
-
-  /** Returns whether a write changed the fields of any manager but this one and kubectl's. */
-  static boolean othersLostFields(JsonObject before, JsonObject after, String manager) {
-    List<JsonObject> remaining = after.ensureObject("metadata").objects("managedFields");
-    return before.ensureObject("metadata").objects("managedFields").stream()
-        .filter(entry -> !isApplier(entry) && !owner(entry).equals("Apply " + manager))
-        .anyMatch(entry -> !remaining.contains(entry));
   }
 
   /** Client-side apply can run under any manager's name, but always writes its annotation. */
