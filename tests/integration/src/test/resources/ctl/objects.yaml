@@ -77,6 +77,12 @@ spec:
     metadata: {labels: {app: web, pod-template-hash: two}}
     spec: {containers: [{name: main, image: "nginx:2", ports: [{containerPort: 53}, {containerPort: 53, protocol: UDP}, {containerPort: 80}]}]}
 ---
+apiVersion: v1
+kind: Pod
+metadata: {name: cache, ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, controller: true}]}
+spec: {nodeName: kn2, containers: [{name: main, image: redis}], volumes: [{name: data, emptyDir: {}}]}
+status: {phase: Running}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: db, labels: {app: db, tier: back}}
@@ -111,3 +117,18 @@ metadata: {name: web, labels: {app: web}}
 spec:
   selector: {matchLabels: {app: agent}}
   template: {metadata: {labels: {app: agent}}, spec: {containers: [{name: main, image: agent}]}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: agent, ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: web, controller: true}]}
+spec: {nodeName: kn2, containers: [{name: main, image: agent}]}
+---
+{apiVersion: v1, kind: Node, metadata: {name: kn2, labels: {app: web}}, spec: {taints: [{key: pool, value: web, effect: NoSchedule}]}}
+---
+apiVersion: certificates.k8s.io/v1
+kind: CertificateSigningRequest
+metadata: {name: join}
+spec:
+  signerName: example.com/none
+  usages: [client auth]
+  request: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlHT01FSUNBUUF3RHpFTk1Bc0dBMVVFQXd3RWFtOXBiakFxTUFVR0F5dGxjQU1oQUErdjdFYXVTWE5raGVkUQpEUG9rU0MyU2dvditab3JNaEwxWWhSTmNzSFhNb0FBd0JRWURLMlZ3QTBFQVU4bldvV0txODA3TFVTSGtrdG5RCkRSMTg0cnVrYzVMYXpVRFU5OTFNRTJBT0cwVDB2czFtV2xrajRpSXYrNi82SWZ1b2xjaG44RVgzWlgraHEzS1kKREE9PQotLS0tLUVORCBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0K

@@ -3,11 +3,23 @@ package kontiki.orchestrator.cli;
 import java.util.List;
 import java.util.function.Supplier;
 import kontiki.base.cli.OptionalCommand;
+import kontiki.orchestrator.cli.auth.AuthCommand;
+import kontiki.orchestrator.cli.auth.CertificateCommand;
+import kontiki.orchestrator.cli.copy.CopyCommand;
 import kontiki.orchestrator.cli.create.CreateCommand;
 import kontiki.orchestrator.cli.create.ExposeCommand;
+import kontiki.orchestrator.cli.drain.CordonCommand;
+import kontiki.orchestrator.cli.drain.DrainCommand;
+import kontiki.orchestrator.cli.drain.UncordonCommand;
 import kontiki.orchestrator.cli.history.ObjectHistoryCommand;
 import kontiki.orchestrator.cli.history.RolloutCommand;
 import kontiki.orchestrator.cli.history.UndoObjectChangeCommand;
+import kontiki.orchestrator.cli.modify.AnnotateCommand;
+import kontiki.orchestrator.cli.modify.EditCommand;
+import kontiki.orchestrator.cli.modify.LabelCommand;
+import kontiki.orchestrator.cli.modify.PatchCommand;
+import kontiki.orchestrator.cli.modify.SetCommand;
+import kontiki.orchestrator.cli.modify.TaintCommand;
 import kontiki.orchestrator.cli.problems.ProblemsCommand;
 import kontiki.orchestrator.cli.stream.ExecCommand;
 import kontiki.orchestrator.cli.stream.LogsCommand;
@@ -29,7 +41,6 @@ import picocli.CommandLine.TypeConversionException;
     footer = {
       "",
       "-n, --cluster-name, --context and --kubeconfig may also come before the command.",
-      "For other commands, such as edit, patch and cp, use kubectl.",
       "",
       "Examples:",
       "  kontiki ctl create deployment web --image nginx",
@@ -40,6 +51,8 @@ import picocli.CommandLine.TypeConversionException;
       "  kontiki ctl get pods -A -o wide",
       "  kontiki ctl apply -f app.yaml",
       "  kontiki ctl scale deployment/web --replicas=5",
+      "  kontiki ctl edit deployment/web",
+      "  kontiki ctl drain kn1 --ignore-daemonsets",
       "  kontiki ctl logs -f web-6d4cf56db6-7x2lp",
       "  kontiki ctl describe pod web-6d4cf56db6-7x2lp",
       "  kontiki ctl delete deployment web",
@@ -60,13 +73,25 @@ public final class CtlCommand implements Runnable {
           new Subcommand("run", RunCommand.class),
           new Subcommand("expose", ExposeCommand.class),
           new Subcommand("apply", ApplyCommand.class),
+          new Subcommand("edit", EditCommand.class),
+          new Subcommand("patch", PatchCommand.class),
+          new Subcommand("label", LabelCommand.class),
+          new Subcommand("annotate", AnnotateCommand.class),
+          new Subcommand("set", SetCommand.class),
           new Subcommand("delete", DeleteCommand.class),
           new Subcommand("scale", ScaleCommand.class),
           new Subcommand("rollout", RolloutCommand.class),
           new Subcommand("wait", WaitCommand.class),
           new Subcommand("logs", LogsCommand.class),
           new Subcommand("exec", ExecCommand.class),
+          new Subcommand("cp", CopyCommand.class),
           new Subcommand("port-forward", PortForwardCommand.class),
+          new Subcommand("cordon", CordonCommand.class),
+          new Subcommand("uncordon", UncordonCommand.class),
+          new Subcommand("drain", DrainCommand.class),
+          new Subcommand("taint", TaintCommand.class),
+          new Subcommand("auth", AuthCommand.class),
+          new Subcommand("certificate", CertificateCommand.class),
           new Subcommand("top", TopCommand.class),
           new Subcommand("events", EventsCommand.class),
           new Subcommand("problems", ProblemsCommand.class),

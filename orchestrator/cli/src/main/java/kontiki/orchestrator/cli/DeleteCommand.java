@@ -1,12 +1,14 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -15,6 +17,7 @@ import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +58,17 @@ final class DeleteCommand extends AbstractCtlCommand {
   private boolean all;
 
   @Option(
+      names = {"-A", "--all-namespaces"},
+      description = "With -l or --all: in all namespaces.")
+  private boolean allNamespaces;
+
+  @Option(
+      names = "--raw",
+      paramLabel = "PATH",
+      description = "Send a DELETE request for this path, and print the response.")
+  private @Nullable String rawPath;
+
+  @Option(
       names = "--grace-period",
       paramLabel = "SECONDS",
       description =
@@ -90,6 +104,9 @@ final class DeleteCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (rawPath != null) {
+      return deleteRaw(rawPath);
+    }
     List<JsonObject> documents = files.read();
     validate(!documents.isEmpty());
     if (force && !write.isDryRun()) {
@@ -127,6 +144,37 @@ final class DeleteCommand extends AbstractCtlCommand {
     }
   }
 
+  private int deleteRaw(String path) throws IOException {
+    rejectAmbiguousFlags();
+    List<String> allowed =
+        List.of("--raw", "--kubeconfig", "--context", ClusterNames.FLAG, "--verbose");
+    if (!arguments.isEmpty()
+        || !spec.commandLine().getParseResult().matchedOptions().stream()
+            .allMatch(flag -> allowed.contains(flag.longestName()))) {
+      throw usageError(
+          "--raw cannot be combined with objects or other flags, which would have no effect");
+    }
+    // With an unset variable in place of a name, the path would be that of a whole collection.
+    if (!path.matches("(/(?![.]{1,2}([/?]|$))[!-~&&[^/?]]+)+([?][!-~]*)?")) {
+      throw usageError(
+          "--raw cannot have an empty, relative or unescaped part: specify a path such as"
+              + " /api/v1/nodes/NAME");
+    }
+    try (CtlApiConnection session = cluster.open()) {
+      out()
+          .println(
+              new String(
+                      session
+                          .client()
+                          .send(
+                              new ApiRequest(
+                                  "DELETE", path, Map.of(), null, ApiRequest.DEFAULT_TIMEOUT)),
+                      StandardCharsets.UTF_8)
+                  .strip());
+      return 0;
+    }
+  }
+
   /** Rejects every combination in which a part of the command line would not limit the deletion. */
   private void validate(boolean hasFiles) {
     rejectAmbiguousFlags();
@@ -136,6 +184,11 @@ final class DeleteCommand extends AbstractCtlCommand {
     }
     if (selector != null && selector.isBlank()) {
       throw new IllegalArgumentException("--selector is empty: specify labels, such as app=web");
+    }
+    if (allNamespaces
+        && (hasFiles || cluster.hasExplicitNamespace() || !(all || selector != null))) {
+      throw new IllegalArgumentException(
+          "--all-namespaces needs -l or --all, and neither -n nor -f");
     }
     if (all && selector != null) {
       throw new IllegalArgumentException("cannot set --all and --selector at the same time");
@@ -196,14 +249,14 @@ final class DeleteCommand extends AbstractCtlCommand {
     forEach(
         targets,
         target -> {
-          List<String> names =
-              selects
-                  ? CtlFetchedObject.find(session, target, session.namespace(), selector).stream()
-                      .map(CtlFetchedObject::name)
-                      .toList()
-                  : List.of(target.requireName());
-          names.forEach(
-              name -> refs.add(new ObjectRef(target.resource(), session.namespace(), name)));
+          if (selects) {
+            CtlFetchedObject.find(
+                    session, target, allNamespaces ? "" : session.namespace(), selector)
+                .forEach(found ->
+                    refs.add(new ObjectRef(target.resource(), found.namespace(), found.name())));
+          } else {
+            refs.add(new ObjectRef(target.resource(), session.namespace(), target.requireName()));
+          }
         });
     return refs;
   }

@@ -3,57 +3,21 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
-import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
-import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /** The {@code --dry-run} and {@code -o} options of the commands that change objects. */
-public final class DryRunOutputOptions {
-  /** The values of {@code --dry-run}. */
-  enum DryRun {
-    none,
-    client,
-    server
-  }
-
-  /** Also accepts the booleans of older kubectl versions. */
-  static final class DryRunConverter implements ITypeConverter<DryRun> {
-    @Override
-    public DryRun convert(String text) {
-      return switch (text) {
-        case "none", "false" -> DryRun.none;
-        case "client", "true" -> DryRun.client;
-        case "server" -> DryRun.server;
-        default ->
-            throw new TypeConversionException("'" + text + "' is not none, client or server");
-      };
-    }
-  }
-
+public final class DryRunOutputOptions extends DryRunOption {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = "--dry-run",
-      arity = "0..1",
-      fallbackValue = "client",
-      preprocessor = OptionalValuePreprocessor.class,
-      converter = DryRunConverter.class,
-      paramLabel = "client|server",
-      description = "Do not persist changes; 'server' also validates them on the server.")
-  private DryRun dryRun = DryRun.none;
 
   @Option(names = "--show-managed-fields", description = ObjectPrinter.SHOW_MANAGED_FIELDS)
   private boolean showManagedFields;
@@ -72,27 +36,12 @@ public final class DryRunOutputOptions {
     }
   }
 
-  public boolean isDryRun() {
-    return dryRun != DryRun.none;
-  }
-
-  boolean isClientDryRun() {
-    return dryRun == DryRun.client;
-  }
-
   boolean printsNames() {
     return printer != null && printer.printsNames();
   }
 
-  boolean printsObjects() {
+  public boolean printsObjects() {
     return printer != null && !printer.printsNames();
-  }
-
-  /** Returns the query string of a write request. */
-  String query(String fieldManager) {
-    return "?fieldManager="
-        + CtlApiConnection.urlEncode(fieldManager)
-        + (isDryRun() ? "&dryRun=All" : "");
   }
 
   /** Creates an object; returns the result, which in a client dry run is the object itself. */
@@ -133,14 +82,6 @@ public final class DryRunOutputOptions {
     }
   }
 
-  /** Applies a merge patch and returns the result. */
-  public JsonObject patch(CtlApiConnection session, CtlFetchedObject target, JsonObject patch) {
-    return isClientDryRun()
-        ? MergePatch.apply(target.json(), patch)
-        : session.send(
-            "PATCH", target.path() + query("kontiki"), PatchType.MERGE.contentType(), patch);
-  }
-
   /** Prints the object if {@code -o} is given, or else a line such as {@code pod/web created}. */
   public void report(JsonObject object, String outcome) {
     print(
@@ -156,15 +97,6 @@ public final class DryRunOutputOptions {
     } else if (printer != null) {
       print(printer.withManagedFields(showManagedFields).format(objects, new JsonObject()));
     }
-  }
-
-  /** Returns the suffix that marks an outcome as a dry run. */
-  String dryRunSuffix() {
-    return switch (dryRun) {
-      case none -> "";
-      case client -> " (dry run)";
-      case server -> " (server dry run)";
-    };
   }
 
   private void print(String text) {

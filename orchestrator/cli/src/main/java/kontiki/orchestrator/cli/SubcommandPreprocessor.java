@@ -23,14 +23,17 @@ public final class SubcommandPreprocessor implements IParameterPreprocessor {
   private static final Map<String, String> KUBECTL_ONLY =
       Map.of(
           "ctl",
-          "alpha annotate api-resources api-versions attach auth autoscale certificate"
-              + " cluster-info completion config cordon cp debug diff drain edit events explain"
-              + " kuberc kustomize label options patch plugin proxy replace set taint uncordon"
-              + " version",
+          "alpha api-resources api-versions attach autoscale cluster-info completion config debug"
+              + " diff explain kuberc kustomize options plugin proxy replace version",
           "create",
-          "clusterrole clusterrolebinding cronjob cj ingress ing job poddisruptionbudget pdb"
-              + " priorityclass pc quota resourcequota role rolebinding service svc"
-              + " serviceaccount sa token",
+          "clusterrole cronjob cj ingress ing job poddisruptionbudget pdb priorityclass pc role"
+              + " service svc serviceaccount sa token",
+          "set",
+          "env resources selector serviceaccount sa subject",
+          "auth",
+          "reconcile",
+          "certificate",
+          "deny",
           "apply",
           "edit-last-applied set-last-applied view-last-applied");
 

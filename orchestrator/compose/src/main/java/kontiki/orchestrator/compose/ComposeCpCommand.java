@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.cli.copy.FileCopier;
 import kontiki.orchestrator.compose.load.ComposeException;
-import kontiki.orchestrator.compose.run.FileCopier;
 import kontiki.orchestrator.compose.run.ProjectClient;
 import kontiki.orchestrator.compose.run.ServicePod;
 import picocli.CommandLine.Command;
@@ -65,17 +65,23 @@ final class ComposeCpCommand extends AbstractComposeCommand {
     try (ProjectClient client = connect(kubeconfig, projectName())) {
       List<ServicePod> pods = ServicePod.running(client, (download ? from : to).group(1), index);
       if (download) {
-        new FileCopier(pods.getFirst(), followLink).download(from.group(2), target);
+        new FileCopier(pods.getFirst().shell(), followLink)
+            .download(absolute(from.group(2)), target);
         return 0;
       }
       if (source.equals("-") && pods.size() > 1) {
         throw new ComposeException("standard input can be copied to only one replica; add --index");
       }
       for (ServicePod pod : pods) {
-        new FileCopier(pod, followLink).upload(source, to.group(2));
+        new FileCopier(pod.shell(), followLink).upload(source, absolute(to.group(2)), true);
       }
       return 0;
     }
+  }
+
+  /** As in Docker, a path in a container is relative to its root. */
+  private static String absolute(String path) {
+    return path.startsWith("/") ? path : "/" + path;
   }
 
   /** On Windows, C:\data is a local path. */

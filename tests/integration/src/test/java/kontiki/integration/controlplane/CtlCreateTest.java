@@ -141,7 +141,8 @@ class CtlCreateTest {
   @Test
   void otherVerbsPointToKubectl(TestControlPlane cluster) throws Exception {
     CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-verbs");
-    for (String verb : List.of("edit", "cp", "config", "create job", "apply -k", "delete -k")) {
+    for (String verb :
+        List.of("diff", "set env", "config", "create job", "apply -k", "delete -k")) {
       assertThat(both.ctl(verb + " x").fails().output())
           .hasLineCount(1)
           .contains("use 'kubectl " + verb + "'");

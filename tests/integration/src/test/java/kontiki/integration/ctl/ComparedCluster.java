@@ -1,6 +1,7 @@
 package kontiki.integration.ctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -10,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +24,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class ComparedCluster implements AutoCloseable {
   static final Path RESOURCES = Path.of("src/test/resources/ctl").toAbsolutePath();
 
+  private static final String EDITOR_FLAG = "--editor=";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Set<String> SYSTEM_NAMESPACES =
       Set.of("default", "kube-system", "kube-public", "kube-node-lease");
@@ -79,7 +84,6 @@ final class ComparedCluster implements AutoCloseable {
     server = TestApiServer.start(directory, pki, storage);
     admin = new TestClient(server);
     kubelet = new ScriptedKubelet(pki);
-    kubelet.register(admin, "kn1");
     kubelet.handles(this::echo);
     String crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     admin.post(crds, CRD).ok();
@@ -154,6 +158,26 @@ final class ComparedCluster implements AutoCloseable {
     }
   }
 
+  /** A log search would otherwise wait for this node. The next reset restores it. */
+  void removeNodeWithoutKubelet() throws Exception {
+    assertThat(admin.delete("/api/v1/nodes/kn2").code()).isIn(200, 404);
+  }
+
+  /** Adds a PodDisruptionBudget that allows no eviction in the default namespace, until closed. */
+  AutoCloseable blockEvictions() throws Exception {
+    String budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets";
+    admin
+        .post(budgets, "{'metadata':{'name':'all'},'spec':{'selector':{},'maxUnavailable':0}}")
+        .ok();
+    admin
+        .patch(
+            budgets + "/all/status",
+            "merge-patch",
+            "{'status':{'observedGeneration':1,'desiredHealthy':1}}")
+        .ok();
+    return () -> admin.delete(budgets + "/all").ok();
+  }
+
   Outcome ctl(List<String> arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of("ctl", "--kubeconfig=" + kubeconfig));
     all.addAll(arguments);
@@ -168,24 +192,40 @@ final class ComparedCluster implements AutoCloseable {
               () -> Main.run(writer, new PrintWriter(err, true), all.toArray(String[]::new)),
               "ctl " + arguments);
       writer.flush();
+      Matcher kept = Pattern.compile("Your changes are in (.*)").matcher(err.toString());
+      if (kept.find()) {
+        Files.move(Path.of(kept.group(1)), unsavedEdit(), StandardCopyOption.REPLACE_EXISTING);
+      }
       return outcome(code, out.toString(UTF_8), err.toString());
     } finally {
       System.setOut(original);
     }
   }
 
+  /** Returns the file that the last failed {@code ctl edit} has left. */
+  Path unsavedEdit() {
+    return directory.resolve("unsaved.yaml");
+  }
+
+  /** Passes ctl's {@code --editor=COMMAND} in the environment. */
   Outcome kubectl(List<String> arguments) throws Exception {
     // Passes the arguments in a file, because the JVM would encode them in the host's locale.
     Path script = directory.resolve("kubectl.sh");
     Files.writeString(
         script,
         arguments.stream()
+            .filter(argument -> !argument.startsWith(EDITOR_FLAG))
             .map(argument -> " '" + argument.replace("'", "'\\''") + "'")
             .collect(Collectors.joining("", "exec \"$1\"", " </dev/null >out 2>err")));
     ProcessBuilder builder =
         new ProcessBuilder("sh", script.toString(), KubectlRunner.all().getLast().toString())
             .directory(directory.toFile());
     builder.environment().put("KUBECONFIG", kubeconfig.toString());
+    builder.environment().put("TMPDIR", directory.toString());
+    arguments.stream()
+        .filter(argument -> argument.startsWith(EDITOR_FLAG))
+        .forEach(
+            flag -> builder.environment().put("KUBE_EDITOR", flag.substring(EDITOR_FLAG.length())));
     // Makes kubectl start faster.
     builder.environment().put("GOGC", "off");
     builder.environment().put("GOMAXPROCS", "1");
@@ -242,6 +282,7 @@ final class ComparedCluster implements AutoCloseable {
         admin.patch(path, "merge-patch", "{'metadata':{'finalizers':null}}").ok();
       }
     }
+    kubelet.register(admin, "kn1");
     String ownerUid = "";
     for (JsonObject manifest : initial) {
       JsonObject object = manifest.deepCopy();
@@ -263,7 +304,8 @@ final class ComparedCluster implements AutoCloseable {
   private static String path(JsonObject object, @Nullable String namespace) {
     String version = object.string("apiVersion", "");
     String kind = object.string("kind", "").toLowerCase(Locale.ROOT);
-    boolean scoped = namespace != null && !kind.matches("namespace|storageclass");
+    boolean scoped =
+        namespace != null && !kind.matches("namespace|storageclass|node|certificatesigningrequest");
     return (version.contains("/") ? "/apis/" : "/api/")
         + version
         + (scoped ? "/namespaces/" + namespace + "/" : "/")

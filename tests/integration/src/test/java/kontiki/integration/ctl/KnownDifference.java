@@ -22,8 +22,8 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
       "^delete .*--output=(?i)(json|yaml|jsonpath(-file)?=\\S{2,}) ";
 
   private static final String EMPTY_VALUE =
-      "--(filename|from-file|context|port|restart|sort-by|types|image|env|annotations)=\\s|^delete"
-          + " .*--(namespace|selector)=\\s";
+      "--(filename|from-file|context|port|restart|sort-by|types|image|env|annotations|as)=\\s|^set"
+          + " image .*=\\s|^delete .*--(namespace|selector)=\\s";
 
   static final List<KnownDifference> ALL =
       List.of(
@@ -57,6 +57,23 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
                       + " field")),
           new KnownDifference(
               "`top pods -A`", refused("metrics not available").and(line("--all-namespaces"))),
+          new KnownDifference(
+              "`--all` with names", refused("specify either names").and(line("--all"))),
+          new KnownDifference(
+              "`edit` of several objects", refused("specify one object").and(line("^edit"))),
+          new KnownDifference("`delete -A` with", refused("--all-namespaces needs")),
+          new KnownDifference("`auth can-i --list`", output("^auth can-i .*--list")),
+          new KnownDifference(
+              "`label` prints", output("^label").and(KnownDifference::differsOnlyInLabelOutcome)),
+          new KnownDifference(
+              "`patch` and `taint` mark",
+              output("^(patch|taint)")
+                  .and(result ->
+                      result
+                          .ctl()
+                          .out()
+                          .replaceAll(" \\((server )?dry run\\)", "")
+                          .equals(result.kubectl().out()))),
           new KnownDifference("`describe` prints", output("^describe")),
           new KnownDifference(
               "`delete -o`",
@@ -98,7 +115,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               accepted("couldn't find any field")
                   .or(output("^get .*--sort-by").and(KnownDifference::differsOnlyInOrder))),
           new KnownDifference("`wait -A`", accepted("does not match the namespace \"\"")),
-          new KnownDifference("`--field-manager` without", refused("needs --server-side")));
+          new KnownDifference("--field-manager` without", refused("needs --server-side")));
 
   static Optional<KnownDifference> explaining(OutcomeComparison result) {
     return ALL.stream().filter(known -> known.explains.test(result)).findFirst();
@@ -140,6 +157,15 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
     Function<ComparedCluster.Outcome, List<Integer>> characters =
         outcome -> result.output(outcome).chars().sorted().boxed().toList();
     return characters.apply(result.ctl()).equals(characters.apply(result.kubectl()));
+  }
+
+  private static boolean differsOnlyInLabelOutcome(OutcomeComparison result) {
+    String outcome = " (labeled|unlabeled|modified)|(?m)^label .* not found.\n";
+    return result
+        .ctl()
+        .out()
+        .replaceAll(outcome, "")
+        .equals(result.kubectl().out().replaceAll(outcome, ""));
   }
 
   private static boolean exposesSeveral(OutcomeComparison result) {

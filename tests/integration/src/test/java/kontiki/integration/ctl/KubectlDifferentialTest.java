@@ -92,7 +92,7 @@ class KubectlDifferentialTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void generatedCommandLinesHaveOnlyDocumentedDifferences() throws Exception {
-    compareLines("line", Integer.getInteger("ctl.lines", 150));
+    compareLines(System.getProperty("ctl.rule", "line"), Integer.getInteger("ctl.lines", 150));
   }
 
   @Test
@@ -113,7 +113,9 @@ class KubectlDifferentialTest {
     for (int compared = 0; compared < lines; ) {
       Line line = generator.next(rule);
       // Some changes are made by kubectl in both clusters, so that the two programs are mixed.
-      boolean mixed = line.has("^(apply|create|scale|rollout)") && random.nextInt(4) == 0;
+      boolean mixed =
+          line.has("^(apply|create|scale|rollout|edit|patch|label|annotate|set|taint)")
+              && random.nextInt(rule.equals("step") ? 2 : 4) == 0;
       compared += mixed ? 0 : 1;
       OutcomeComparison result = compare(line, mixed);
       boolean same = result.sameCode() && result.sameObjects() && result.sameOutput();
@@ -212,6 +214,7 @@ class KubectlDifferentialTest {
           why deployment/app             | has no pods: find out why with 'kontiki ctl problems deployment/app'
           """)
   void aMistakeInACommandLineGetsALikelyFix(String line, String message) throws Exception {
+    tested.removeNodeWithoutKubelet();
     tested.ctl(List.of("apply", "-f", files + "/app-1.yaml"));
     assertThat(tested.ctl(List.of(line.split(" "))).err()).contains(message);
   }
@@ -226,7 +229,13 @@ class KubectlDifferentialTest {
         "apply -f FILES/lists-1.yaml; apply -f FILES/lists-2.yaml; apply -f FILES/lists-1.yaml",
         "create -f FILES/warnings.yaml; apply -f FILES/warnings.yaml --server-side",
         "delete pod web --grace-period=0 --wait=false -o name",
-        "expose deploy/web --name=new --selector=a=1 --selector=b=2 --labels=a=1 --labels=b=2"
+        "expose deploy/web --name=new --selector=a=1 --selector=b=2 --labels=a=1 --labels=b=2",
+        "apply -f FILES/app-2.yaml; set image deploy/app main=redis; label cm app a=1; annotate cm"
+            + " app b=2; apply -f FILES/app-1.yaml",
+        "patch cm web --patch-file FILES/patch.yaml; taint nodes kn2 pool- a=1:NoExecute;"
+            + " certificate approve join",
+        "drain kn2 --ignore-daemonsets --delete-emptydir-data --grace-period=0; uncordon kn2",
+        "auth can-i delete nodes -A --as=alice --as-group=a --as-group=system:masters"
       })
   void hasTheSameEffectAndWarningsAsKubectl(String lines) throws Exception {
     KubectlRunner.all(); // skips the test if there is no kubectl, which another thread cannot do
@@ -243,8 +252,66 @@ class KubectlDifferentialTest {
   }
 
   @Test
+  void editChangesOneOfTwoPortsWithTheSameNumber() throws Exception {
+    Outcome outcome = tested.ctl(List.of("edit", "deploy/web", "--editor=sed -i s/UDP/SCTP/"));
+    JsonObject pod =
+        outcome
+            .objects()
+            .get("/apis/apps/v1/namespaces/shop/deployments/web")
+            .objectAt("spec", "template", "spec");
+    assertThat(pod.objects("containers").getFirst().objects("ports"))
+        .as(outcome.err())
+        .extracting(port -> port.get("containerPort") + "/" + port.get("protocol"))
+        .containsExactly("53/TCP", "53/SCTP", "80/TCP");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          sed -i 's/front/{typed/'                      | invalid YAML
+          sed -i 's/front/typed./'                      | is invalid
+          sed -i 's/^data:/typed:/'                     | unknown field
+          f() { sed -i s/front/typed/ "$1"; false; }; f | exited with code 1
+          """)
+  void editKeepsWhatItCannotSave(String editor, String error) throws Exception {
+    Map<String, JsonObject> before = tested.objects();
+    Outcome outcome = tested.ctl(List.of("edit", "cm/web", "--editor", editor));
+    assertThat(outcome.err()).contains(error, "Your changes are in");
+    assertThat(outcome.code()).isOne();
+    assertThat(outcome.objects()).isEqualTo(before);
+    assertThat(tested.unsavedEdit()).content().contains("typed");
+  }
+
+  @Test
+  void editOpensAgainWithTheMistake() throws Exception {
+    String editor = "sed -i -e 's/tier: typed[.]/tier: fixed/' -e s/front/typed./";
+    Outcome outcome = tested.ctl(List.of("edit", "cm/web", "--editor", editor));
+    assertThat(outcome.err()).contains("is invalid");
+    assertThat(
+            outcome
+                .objects()
+                .get("/api/v1/namespaces/shop/configmaps/web")
+                .at("metadata", "labels", "tier"))
+        .isEqualTo("fixed");
+  }
+
+  @Test
+  void drainRespectsDisruptionBudgets() throws Exception {
+    try (var _ = tested.blockEvictions()) {
+      Outcome outcome =
+          tested.ctl(List.of("drain", "kn1", "--force", "--grace-period=0", "--timeout=1ms"));
+      assertThat(outcome.err())
+          .contains("waiting to evict pod shop/web", "still on node kn1: shop/web");
+      assertThat(outcome.code()).isOne();
+      assertThat(outcome.objects()).containsKey("/api/v1/namespaces/shop/pods/web");
+    }
+  }
+
+  @Test
   void applyAlternatesWithKubectl() throws Exception {
-    for (String programs : List.of("kcckck", "ckkckc", "sccsc", "cSkScS", "kSsSk")) {
+    for (String programs : List.of("kcckck", "ckkckc", "sccsc", "SckSsc")) {
       reset();
       for (int step = 0; step < programs.length(); step++) {
         List<String> apply = List.of("apply", "-f", files + "/app-" + (step % 3 + 1) + ".yaml");
@@ -265,7 +332,10 @@ class KubectlDifferentialTest {
         Outcome expected = reference.kubectl(onServer ? with(apply, "--server-side") : apply);
         OutcomeComparison result =
             new OutcomeComparison(new Line("apply", apply, apply), before, outcome, expected);
-        assertThat(outcome.code()).as("%s, step %d: %s", programs, step, result).isZero();
+        // A server-side apply can conflict with the defaults that a client-side apply has set.
+        assertThat(outcome.code())
+            .as("%s, step %d: %s", programs, step, result)
+            .isEqualTo(onServer ? expected.code() : 0);
         assertThat(result.sameObjects()).as("%s, step %d: %s", programs, step, result).isTrue();
       }
     }
@@ -336,6 +406,9 @@ class KubectlDifferentialTest {
           .filter(word -> !word.matches("--output=.*|--show-managed-fields"))
           .toList();
     }
+    if (line.verb().equals("edit")) {
+      return Stream.concat(Stream.of(line.verb()), line.words().stream()).toList();
+    }
     // A client-side apply always overwrites the fields of other managers.
     return line.arguments().stream()
         .filter(word -> line.has("--server-side") || !word.equals("--force-conflicts"))
@@ -343,6 +416,10 @@ class KubectlDifferentialTest {
   }
 
   private static OutcomeComparison compare(Line line, boolean mixed) throws Exception {
+    if (line.verb().equals("logs")) {
+      tested.removeNodeWithoutKubelet();
+      reference.removeNodeWithoutKubelet();
+    }
     Map<String, JsonObject> before = tested.objects();
     List<String> forKubectl = forKubectl(line);
     FutureTask<Outcome> expected = new FutureTask<>(() -> reference.kubectl(forKubectl));

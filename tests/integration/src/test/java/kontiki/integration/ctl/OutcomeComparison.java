@@ -33,12 +33,14 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
               "(?<=\"resourceVersion\":\")\\d+",
               "\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[+-][\\d:]+)",
               "(?<=generated-|kube-api-access-)\\w{5}",
+              "(Kubectl|Kontiki)Approve|(?<=approved by )(kubectl|kontiki ctl)",
               "10\\.96\\.\\d+\\.\\d+",
               "\\b[3-6]\\d{4}\\b"));
   private static final Pattern CLIENT_WARNING =
       Pattern.compile(
           "log search|forced deletion|Immediate deletion|deleting cluster-scoped|is missing the"
-              + " kubectl|previously managed with 'kubectl apply'|currently being deleted");
+              + " kubectl|previously managed with 'kubectl apply'|currently being deleted|ignoring"
+              + " DaemonSet|deleting Pods|have a resource type|not namespace scoped");
   private static final Pattern AGE = Pattern.compile("(?<= )(\\d+[smhdy])+(?=\\s)");
 
   /** kubectl exits with 1 where ctl exits with 2 for an invalid command line. */
@@ -47,7 +49,16 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
   }
 
   boolean sameObjects() {
-    return objectDifference().isEmpty() && ctl.streams().equals(kubectl.streams());
+    return objectDifference().isEmpty() && streams(ctl).equals(streams(kubectl));
+  }
+
+  /** For cp, the programs run different commands in the same container. */
+  private List<String> streams(Outcome outcome) {
+    return outcome.streams().stream()
+        .map(request -> line.verb().equals("cp") ? request.replaceFirst("(?s)\\{.*", "") : request)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   boolean sameOutput() {
@@ -79,8 +90,8 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
               .map(document -> canonical(document, true))
               .collect(Collectors.joining("\n"));
     }
-    if (line.verb().equals("logs")) {
-      // kubectl prints the logs of several containers in a random order.
+    if (line.verb().matches("logs|drain")) {
+      // kubectl reads several logs, and evicts several pods, in a random order.
       text = text.lines().sorted().collect(Collectors.joining("\n"));
     }
     return AGE.matcher(VOLATILE.matcher(text).replaceAll("*"))

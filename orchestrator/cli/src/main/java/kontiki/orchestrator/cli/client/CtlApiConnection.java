@@ -6,6 +6,8 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -64,6 +66,11 @@ public final class CtlApiConnection implements AutoCloseable {
     return namespace;
   }
 
+  /** Returns the typed client, which uses the same connections. */
+  public ApiClient client() {
+    return client;
+  }
+
   /** Returns the server's resources, which are fetched once and cached. */
   public ResourceDiscovery discovery() {
     ResourceDiscovery cached = discovery;
@@ -114,6 +121,29 @@ public final class CtlApiConnection implements AutoCloseable {
       throw patch.body() instanceof JsonObject changes
           ? SecretOutputRedactor.redactError(e, changes.deepCopy().put("kind", kind))
           : e;
+    }
+  }
+
+  /** Sends a POST request as another user, which needs the permission to impersonate. */
+  public JsonObject postAs(String user, List<String> groups, String path, JsonObject body)
+      throws IOException, InterruptedException {
+    // An ApiRequest cannot repeat a header.
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(client.server() + path))
+            .timeout(ApiRequest.DEFAULT_TIMEOUT)
+            .headers("Content-Type", JSON, "Accept", JSON, "Impersonate-User", user)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(body)));
+    groups.forEach(group -> request.header("Impersonate-Group", group));
+    try (ContextClient current = context.withServer(URI.create(client.server()))) {
+      HttpResponse<InputStream> response = current.send(request);
+      warningHeaders.accept(response.headers().allValues("warning"));
+      try (InputStream in = response.body()) {
+        byte[] bytes = in.readNBytes(MAX_RESPONSE_BYTES);
+        if (response.statusCode() >= 300) {
+          throw ApiClient.exceptionFor(response.statusCode(), bytes);
+        }
+        return Json.parseObject(bytes, JsonLimits.TRUSTED);
+      }
     }
   }
 

@@ -27,6 +27,11 @@ public final class ResourceDiscovery {
   public static final Resource SERVICE_ACCOUNTS = builtIn("", "ServiceAccount");
   public static final Resource EVENTS = builtIn("", "Event");
   public static final Resource NODES = builtIn("", "Node");
+  public static final Resource RESOURCE_QUOTAS = builtIn("", "ResourceQuota");
+  public static final Resource ROLE_BINDINGS = builtIn("rbac.authorization.k8s.io", "RoleBinding");
+  public static final Resource CLUSTER_ROLE_BINDINGS =
+      builtIn("rbac.authorization.k8s.io", "ClusterRoleBinding");
+  public static final Resource CSRS = builtIn("certificates.k8s.io", "CertificateSigningRequest");
   public static final Resource DEPLOYMENTS = builtIn("apps", "Deployment");
 
   /**
@@ -115,7 +120,9 @@ public final class ResourceDiscovery {
   /** A resource that every server has, so that using it needs no discovery request. */
   private static Resource builtIn(String group, String kind) {
     String singular = kind.toLowerCase(Locale.ROOT);
-    boolean namespaced = !kind.equals("Namespace") && !kind.equals("Node");
+    boolean namespaced =
+        !List.of("Namespace", "Node", "ClusterRoleBinding", "CertificateSigningRequest")
+            .contains(kind);
     return new Resource(
         group,
         "v1",
@@ -195,8 +202,11 @@ public final class ResourceDiscovery {
         .orElse("");
   }
 
-  /** A full name wins over another resource's short name, and a full group over a prefix. */
-  private Optional<Resource> find(String word) {
+  /**
+   * Resolves a type in lower case. A full name wins over another resource's short name, and a full
+   * group over a prefix.
+   */
+  public Optional<Resource> find(String word) {
     String[] parts = word.split("\\.", 2);
     String suffix = parts.length > 1 ? parts[1] : "";
     Predicate<Resource> exactGroup =

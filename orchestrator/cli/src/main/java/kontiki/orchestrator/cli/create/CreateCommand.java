@@ -28,7 +28,10 @@ import picocli.CommandLine.Mixin;
       CreateDeploymentCommand.class,
       CreateNamespaceCommand.class,
       CreateConfigMapCommand.class,
-      CreateSecretCommand.class
+      CreateSecretCommand.class,
+      CreateBindingCommand.Namespaced.class,
+      CreateBindingCommand.ClusterWide.class,
+      CreateQuotaCommand.class
     })
 public final class CreateCommand extends AbstractCtlCommand {
   @Mixin private final FilenameOptions files = new FilenameOptions();

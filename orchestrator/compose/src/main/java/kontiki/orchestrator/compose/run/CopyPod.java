@@ -69,6 +69,7 @@ final class CopyPod implements AutoCloseable {
     // The container of a service's pod has the service's name.
     json.ensureObject("metadata").ensureObject("labels").put(ObjectNames.SERVICE_LABEL, CONTAINER);
     new ServicePod(checker.client(), new ProjectObject(ObjectKind.POD, json))
+        .shell()
         .run(ServicePod.script(script, arguments), input, (_, _) -> {});
   }
 

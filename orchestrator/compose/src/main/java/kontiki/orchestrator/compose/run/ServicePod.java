@@ -4,22 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import kontiki.base.files.ClassPathText;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.copy.ContainerShell;
 import kontiki.orchestrator.cli.stream.RemoteCommand;
 import kontiki.orchestrator.cli.stream.RemoteProcess;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
-import org.jspecify.annotations.Nullable;
 
 /** A pod of a service, in whose container commands can run. */
 public record ServicePod(ProjectClient client, ProjectObject pod) {
@@ -75,53 +71,28 @@ public record ServicePod(ProjectClient client, ProjectObject pod) {
         client.connection(), RemoteProcess.execPath(fetched(), pod.service(), command));
   }
 
-  /** Runs a script, and fails with its error output unless it succeeds. */
-  void run(List<String> script, @Nullable InputStream input, RemoteProcess.Output output)
-      throws IOException {
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    RemoteCommand streams =
-        new RemoteCommand(
-            input,
-            (content, isError) -> {
-              if (!isError) {
-                output.write(content, false);
-              } else if (errors.size() < 4096) {
-                errors.writeBytes(content);
-              }
-            });
-    try {
-      int code = exec(streams, script);
-      if (code != 0) {
-        throw new ComposeException(
-            "%s: exit code %d: %s".formatted(pod.service(), code, errors.toString(UTF_8).strip()));
-      }
-    } catch (RemoteProcess.RuntimeFailureException e) {
-      throw new ComposeException(
-          pod.service() + ": this command needs sh in the image: " + e.getMessage(), e);
-    }
+  public ContainerShell shell() {
+    return ContainerShell.of(client.connection(), fetched(), pod.service());
   }
 
   /** Returns the output of a script. */
   String read(List<String> script) throws IOException {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
-    run(
-        script,
-        null,
-        (content, _) -> {
-          output.writeBytes(content);
-          if (output.size() > MAX_OUTPUT_BYTES) {
-            throw new IOException(pod.service() + ": the container printed more than 8 MiB");
-          }
-        });
+    shell()
+        .run(
+            script,
+            null,
+            (content, _) -> {
+              output.writeBytes(content);
+              if (output.size() > MAX_OUTPUT_BYTES) {
+                throw new IOException(pod.service() + ": the container printed more than 8 MiB");
+              }
+            });
     return output.toString(UTF_8);
   }
 
   /** Returns the command that runs a script of this package's resources with these arguments. */
   public static List<String> script(String name, List<String> arguments) {
-    String text =
-        ClassPathText.lines(ServicePod.class, name + ".sh").stream()
-            .filter(line -> !line.startsWith("#"))
-            .collect(Collectors.joining("\n"));
-    return Stream.concat(Stream.of("sh", "-c", text, name), arguments.stream()).toList();
+    return ContainerShell.script(ServicePod.class, name, arguments);
   }
 }

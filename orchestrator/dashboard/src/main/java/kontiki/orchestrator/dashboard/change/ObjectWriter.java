@@ -8,6 +8,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.history.DeletedVolumeClient;
 import kontiki.orchestrator.cli.history.RolloutCommand;
+import kontiki.orchestrator.cli.modify.EditedObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.PatchType;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
@@ -108,7 +109,7 @@ final class ObjectWriter {
     require(target.is("nodes"), "is not a node");
     JsonObject spec = JsonObject.of("unschedulable", action.equals("cordon") ? true : null);
     JsonObject after = patch(target.path(), JsonObject.of("spec", spec), current);
-    return new Outcome(current, after, List.of("kubectl", action, target.name()));
+    return new Outcome(current, after, ctl(action, target.name()));
   }
 
   private Outcome delete(JsonObject current) {
@@ -126,7 +127,7 @@ final class ObjectWriter {
   private Outcome edit(String yaml, JsonObject current) {
     JsonObject after =
         replace(EditedObject.parse(yaml, current), current, "&fieldValidation=Strict");
-    return new Outcome(current, after, List.of("kubectl", "edit", title(target)));
+    return new Outcome(current, after, ctl("edit", title(target)));
   }
 
   private Outcome undo(String revision, @Nullable JsonObject current) {

@@ -9,31 +9,26 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import kontiki.base.time.Poller;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Owners;
+import kontiki.orchestrator.client.PodEvictor;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 
 /** Moves the pods off nodes of {@code up} before they are removed. Not thread-safe. */
-final class NodeDrainer {
+final class NodeDrainer implements PodEvictor.Listener {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-  private static final int TOO_MANY_REQUESTS = 429;
 
   private final ApiClient api;
   private final ClusterDataDirLayout layout;
   private final Consumer<String> progress;
-  private final Set<String> reported = new HashSet<>();
 
   NodeDrainer(ApiClient api, ClusterDataDirLayout layout, Consumer<String> progress) {
     this.api = api;
@@ -54,18 +49,16 @@ final class NodeDrainer {
       }
     }
     progress.accept("draining " + String.join(", ", nodes));
-    Poller poller = new Poller(TIMEOUT, POLL_INTERVAL);
-    for (List<Pod> pods = pods(nodes); !pods.isEmpty(); pods = pods(nodes)) {
-      pods.stream().filter(pod -> !pod.isMarkedForDeletion()).forEach(this::evict);
-      if (!poller.pause()) {
-        throw new IOException(
-            ("these pods have not left after %d minutes: %s. No node was removed. Delete them and"
-                    + " run this command again, or keep the nodes with 'kubectl uncordon %s'")
-                .formatted(
-                    TIMEOUT.toMinutes(),
-                    String.join(", ", pods.stream().map(NodeDrainer::name).toList()),
-                    String.join(" ", nodes)));
-      }
+    List<Pod> left =
+        new PodEvictor(api, PodEvictor.Settings.DEFAULT, this).evictAll(() -> pods(nodes), TIMEOUT);
+    if (!left.isEmpty()) {
+      throw new IOException(
+          ("these pods have not left after %d minutes: %s. No node was removed. Delete them and"
+                  + " run this command again, or keep the nodes with 'kontiki ctl uncordon %s'")
+              .formatted(
+                  TIMEOUT.toMinutes(),
+                  String.join(", ", left.stream().map(PodEvictor::name).toList()),
+                  String.join(" ", nodes)));
     }
     // A volume may have been provisioned just before the nodes were cordoned.
     checkNothingIsLost(nodes);
@@ -80,9 +73,8 @@ final class NodeDrainer {
       lost.addAll(volumesOn(node, volumes));
     }
     for (Pod pod : pods(nodes)) {
-      boolean isFinished = List.of("Succeeded", "Failed").contains(pod.getStatus().getPhase());
-      if (controller(pod).isEmpty() && !isFinished && !pod.isMarkedForDeletion()) {
-        lost.add("pod " + name(pod) + " (no controller would recreate it)");
+      if (controller(pod).isEmpty() && !PodEvictor.isFinished(pod) && !pod.isMarkedForDeletion()) {
+        lost.add("pod " + PodEvictor.name(pod) + " (no controller would recreate it)");
       }
     }
     if (!lost.isEmpty()) {
@@ -117,49 +109,28 @@ final class NodeDrainer {
 
   private List<Pod> pods(List<String> nodes) {
     return nodes.stream()
-        .map(node -> ListOptions.fields("spec.nodeName=" + node))
-        .flatMap(selection -> api.resource(Pod.class).listAll(selection).items().stream())
+        .flatMap(node -> PodEvictor.podsOn(api, node).stream())
         .filter(pod -> controller(pod).filter(List.of("DaemonSet", "Node")::contains).isEmpty())
         .toList();
   }
 
   /** Returns the kind of the pod's controller. That of a static pod's mirror is its Node. */
   private static Optional<String> controller(Pod pod) {
-    return pod.getMetadata().getOwnerReferences().stream()
-        .filter(owner -> Boolean.TRUE.equals(owner.getController()))
-        .map(OwnerReference::getKind)
-        .findFirst();
+    return Owners.controllerOf(pod).map(OwnerReference::getKind);
   }
 
-  private void evict(Pod pod) {
-    String name = pod.getMetadata().getName();
-    Map<String, Object> eviction =
-        Map.of(
-            "apiVersion",
-            "policy/v1",
-            "kind",
-            "Eviction",
-            "metadata",
-            Map.of("name", name),
-            "deleteOptions",
-            Map.of("preconditions", Map.of("uid", pod.getMetadata().getUid())));
-    try {
-      api.resource(Pod.class)
-          .inNamespace(pod.getMetadata().getNamespace())
-          .subresource("POST", name, "eviction", eviction);
-      progress.accept("evicted pod " + name(pod));
-    } catch (ApiException refused) {
-      if (refused.code() == TOO_MANY_REQUESTS) {
-        if (reported.add(name(pod))) {
-          progress.accept("waiting to evict pod " + name(pod) + ": " + refused.getMessage());
-        }
-      } else if (!refused.isNotFound() && !refused.isConflict()) {
-        throw refused;
-      }
-    }
+  @Override
+  public void evicting(Pod pod) {
+    progress.accept("evicting pod " + PodEvictor.name(pod));
   }
 
-  private static String name(Pod pod) {
-    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
+  @Override
+  public void blocked(Pod pod, String reason) {
+    progress.accept("waiting to evict pod " + PodEvictor.name(pod) + ": " + reason);
+  }
+
+  @Override
+  public void gone(Pod pod) {
+    progress.accept("evicted pod " + PodEvictor.name(pod));
   }
 }

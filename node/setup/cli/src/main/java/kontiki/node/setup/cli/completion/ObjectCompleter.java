@@ -61,6 +61,8 @@ record ObjectCompleter(PartialCommand command, Duration timeout) {
     List<String> values = new ArrayList<>();
     if (command.isUnder("ctl top")) {
       values.addAll(given.isEmpty() ? names(command.spec().name()) : List.of());
+    } else if (labels.equals("NODE")) {
+      values.addAll(names("nodes"));
     } else if (labels.contains("POD")) {
       values.addAll(given.isEmpty() ? podsOrWorkloads(typed) : List.of());
     } else if (labels.contains("TYPE") || labels.contains("pod/NAME")) {

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.dashboard.change;
+package kontiki.orchestrator.cli.modify;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.dashboard.change;
+package kontiki.orchestrator.cli.modify;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,8 +12,8 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.client.SecretOutputRedactor;
 import org.jspecify.annotations.Nullable;
 
-/** Parses and checks the YAML of the action {@code edit}. Pure. */
-final class EditedObject {
+/** Parses and checks the YAML that a user has edited. Pure. */
+public final class EditedObject {
   private static final JsonLimits LIMITS = new JsonLimits(500, 3L << 20, 1_000_000);
   private static final Pattern LINE = Pattern.compile("line \\d+");
 
@@ -24,7 +24,7 @@ final class EditedObject {
    *
    * @throws IllegalArgumentException if the text is not one version of that object
    */
-  static JsonObject parse(String yaml, JsonObject current) {
+  public static JsonObject parse(String yaml, JsonObject current) {
     boolean secret = SecretOutputRedactor.isSensitive(current);
     List<@Nullable Object> documents;
     try {

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.compose.run;
+package kontiki.orchestrator.cli.copy;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -11,29 +11,30 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import kontiki.orchestrator.cli.stream.RemoteCommand;
-import kontiki.orchestrator.compose.load.ComposeException;
 
 /**
  * Copies files to and from a container, with tar on both sides. A container is not trusted: its
- * archive is extracted in a new directory, and no symbolic link in it is followed.
+ * archive is extracted in a new directory, and no symbolic link in it is followed. A path in the
+ * container starts with "/" or "./".
  *
  * @param followLink whether to copy the target of a source that is a symbolic link
  */
-public record FileCopier(ServicePod pod, boolean followLink) {
+public record FileCopier(ContainerShell container, boolean followLink) {
   /** Copies a local path, or for "-" the tar archive on standard input. */
-  public void upload(String source, String remote) throws IOException, InterruptedException {
-    String target = absolute(remote);
+  public void upload(String source, String target, boolean keepTimes)
+      throws IOException, InterruptedException {
     if (source.equals("-")) {
-      pod.run(
+      container.run(
           List.of("tar", "-x", "-f", "-", "-C", target), System.in, RemoteCommand::printStandard);
       return;
     }
     Path given = Path.of(source).toAbsolutePath();
     if (!Files.exists(given, NOFOLLOW_LINKS)
         || (source.endsWith("/") && !Files.isDirectory(given))) {
-      throw new ComposeException(source + ": no such file or directory");
+      throw new IOException(source + ": no such file or directory");
     }
     String name = given.endsWith("..") ? "." : Objects.toString(given.getFileName(), ".");
     Path path = followLink || source.endsWith("/") || name.equals(".") ? given.toRealPath() : given;
@@ -47,8 +48,9 @@ public record FileCopier(ServicePod pod, boolean followLink) {
             "--",
             packed.startsWith("@") ? "./" + packed : packed);
     try (InputStream archive = tar.getInputStream()) {
-      pod.run(
-          ServicePod.script("unpack", List.of(target, name, packed)),
+      container.run(
+          ContainerShell.script(
+              FileCopier.class, "unpack", List.of(target, name, packed, keepTimes ? "" : "-m")),
           archive,
           RemoteCommand::printStandard);
       // The container's tar may exit before it has read the padding.
@@ -59,21 +61,37 @@ public record FileCopier(ServicePod pod, boolean followLink) {
     }
   }
 
-  /** Copies to a local path, or for "-" writes a tar archive to standard output. */
+  /** A path in the container. With the name ".", it stands for the contents of the directory. */
+  private record Source(String directory, String name, boolean isResolved) {
+    static Source of(String remote, boolean followLink) {
+      String path = remote.replaceFirst("/+$", "");
+      int slash = path.lastIndexOf('/');
+      boolean resolved = followLink || remote.endsWith("/");
+      return slash < 0 || path.matches("(?s).*/\\.\\.?")
+          ? new Source(path + "/", ".", resolved)
+          : new Source(path.substring(0, slash + 1), path.substring(slash + 1), resolved);
+    }
+
+    boolean isContents() {
+      return name.equals(".");
+    }
+
+    List<String> packCommand() {
+      return ContainerShell.script(
+          FileCopier.class, "pack", List.of(directory, name, String.valueOf(isResolved)));
+    }
+  }
+
+  /** Takes the extracted file or directory out of its temporary directory. */
+  private interface Destination {
+    void accept(Path copy) throws IOException;
+  }
+
+  /** Copies as Docker does to a local path, or for "-" writes a tar archive to standard output. */
   public void download(String remote, String target) throws IOException, InterruptedException {
-    String source = absolute(remote).replaceFirst("/+$", "");
-    int slash = source.lastIndexOf('/');
-    boolean contents = source.isEmpty() || source.matches("(?s).*/\\.\\.?");
-    String name = contents ? "." : source.substring(slash + 1);
-    List<String> pack =
-        ServicePod.script(
-            "pack",
-            List.of(
-                contents ? source + "/" : source.substring(0, slash + 1),
-                name,
-                String.valueOf(followLink || remote.endsWith("/"))));
+    Source source = Source.of(remote, followLink);
     if (target.equals("-")) {
-      pod.run(pack, null, RemoteCommand::printStandard);
+      container.run(source.packCommand(), null, RemoteCommand::printStandard);
       return;
     }
     Path given = Path.of(target).toAbsolutePath();
@@ -83,30 +101,86 @@ public record FileCopier(ServicePod pod, boolean followLink) {
     if (!intoDirectory
         && Files.exists(given, NOFOLLOW_LINKS)
         && !Files.isRegularFile(given, NOFOLLOW_LINKS)) {
-      throw new ComposeException(
+      throw new IOException(
           target
               + " is not a regular file or a directory; to follow a link to a directory, append /");
     }
     Path directory = intoDirectory ? given : parent(given);
     if (!Files.isDirectory(directory)) {
-      throw new ComposeException("the directory " + directory + " does not exist");
+      throw new IOException("the directory " + directory + " does not exist");
     }
+    extract(
+        source,
+        directory,
+        copy -> {
+          if (!intoDirectory && target.endsWith("/") && !Files.isDirectory(copy, NOFOLLOW_LINKS)) {
+            throw new IOException("the directory " + target + " does not exist");
+          }
+          move(
+              copy,
+              !intoDirectory
+                  ? given
+                  : source.isContents() ? given.toRealPath() : given.resolve(source.name()));
+        });
+  }
+
+  /**
+   * Copies as kubectl does: a directory is merged into the target, missing parents are created, and
+   * symbolic links are left out.
+   *
+   * @param skipped receives the local path of each link
+   */
+  public void downloadWithoutLinks(String remote, Path target, Consumer<Path> skipped)
+      throws IOException, InterruptedException {
+    Source source = Source.of(remote, followLink);
+    Path given = Files.exists(target) ? target.toRealPath() : target.toAbsolutePath();
+    boolean isDirectory = Files.isDirectory(given);
+    if (!isDirectory && Files.exists(given, NOFOLLOW_LINKS) && !Files.isRegularFile(given)) {
+      throw new IOException(target + " is not a regular file or a directory");
+    }
+    extract(
+        source,
+        isDirectory ? given : Files.createDirectories(parent(given)),
+        copy -> {
+          Path result =
+              isDirectory && !Files.isDirectory(copy, NOFOLLOW_LINKS)
+                  ? given.resolve(source.name())
+                  : given;
+          List<Path> links;
+          try (Stream<Path> paths = Files.walk(copy)) {
+            links = paths.filter(Files::isSymbolicLink).toList();
+          }
+          for (Path link : links) {
+            allowChanges(parent(link));
+            Files.delete(link);
+            skipped.accept(result.resolve(copy.relativize(link)));
+          }
+          if (Files.exists(copy, NOFOLLOW_LINKS)) {
+            move(copy, result);
+          }
+        });
+  }
+
+  private void extract(Source source, Path directory, Destination destination)
+      throws IOException, InterruptedException {
     Path scratch = Files.createTempDirectory(directory, ".kontiki-cp");
     try {
       // The archive can change the mode of this directory, but not that of its private parent.
       Path root = Files.createDirectory(scratch.resolve("root"));
       Process tar = tar(root, "-x", "-f", "-", "--no-same-owner", "--no-same-permissions");
       try (OutputStream archive = tar.getOutputStream()) {
-        pod.run(pack, null, (content, _) -> archive.write(content));
+        try {
+          container.run(source.packCommand(), null, (content, _) -> archive.write(content));
+        } catch (IOException | RuntimeException e) {
+          // Otherwise tar would print that its input is not an archive, before the real error.
+          var _ = tar.toHandle().destroy();
+          throw e;
+        }
       } finally {
         tar.waitFor();
       }
       await(tar);
-      Path copy = contents ? root : onlyEntry(root);
-      if (!intoDirectory && target.endsWith("/") && !Files.isDirectory(copy, NOFOLLOW_LINKS)) {
-        throw new ComposeException("the directory " + target + " does not exist");
-      }
-      move(copy, !intoDirectory ? given : contents ? given.toRealPath() : given.resolve(name));
+      destination.accept(source.isContents() ? root : onlyEntry(root));
     } finally {
       deleteScratch(scratch);
     }
@@ -115,7 +189,7 @@ public record FileCopier(ServicePod pod, boolean followLink) {
   private static Path onlyEntry(Path directory) throws IOException {
     List<Path> entries = entries(directory);
     if (entries.size() != 1) {
-      throw new ComposeException("the container sent other files than were requested");
+      throw new IOException("the container sent other files than were requested");
     }
     return entries.getFirst();
   }
@@ -126,10 +200,10 @@ public record FileCopier(ServicePod pod, boolean followLink) {
         Files.readAttributes(source, BasicFileAttributes.class, NOFOLLOW_LINKS);
     boolean exists = Files.exists(target, NOFOLLOW_LINKS);
     if (type.isOther()) {
-      throw new ComposeException("cannot copy the device or pipe " + target);
+      throw new IOException("cannot copy the device or pipe " + target);
     }
     if (exists && type.isDirectory() != Files.isDirectory(target, NOFOLLOW_LINKS)) {
-      throw new ComposeException(
+      throw new IOException(
           "cannot replace %s with a %s"
               .formatted(target, type.isDirectory() ? "directory" : "file"));
     }
@@ -167,11 +241,6 @@ public record FileCopier(ServicePod pod, boolean followLink) {
     }
   }
 
-  /** As in Docker, a path in a container is relative to its root. */
-  private static String absolute(String path) {
-    return path.startsWith("/") ? path : "/" + path;
-  }
-
   private static Path parent(Path path) {
     return Objects.requireNonNullElse(path.getParent(), path);
   }
@@ -185,9 +254,9 @@ public record FileCopier(ServicePod pod, boolean followLink) {
     return tar.start();
   }
 
-  private static void await(Process tar) throws InterruptedException {
+  private static void await(Process tar) throws IOException, InterruptedException {
     if (tar.waitFor() != 0) {
-      throw new ComposeException("tar failed on this host; see its output above");
+      throw new IOException("tar failed on this host; see its output above");
     }
   }
 }

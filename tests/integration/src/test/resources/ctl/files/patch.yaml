@@ -1,0 +1,2 @@
+metadata:
+  annotations: {note: patched}
