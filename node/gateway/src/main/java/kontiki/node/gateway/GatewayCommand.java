@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  kontiki gateway --kubeconfig gateway.conf --publish-address 203.0.113.7",
       "",
       "Then:",
-      "  kubectl create ingress web --rule 'web.example/*=web:80'",
+      "  kontiki ctl apply -f ingress.yaml",
       "  curl --resolve web.example:80:203.0.113.7 http://web.example/"
     })
 public final class GatewayCommand implements Callable<Integer> {

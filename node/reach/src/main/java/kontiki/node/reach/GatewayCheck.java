@@ -152,7 +152,7 @@ final class GatewayCheck {
                     Stage.ROUTE,
                     "The gateway has no certificate for %s: %s. A client that verifies certificates probably fails."
                         .formatted(url.name(), problem),
-                    "Create a Secret with kubectl create secret tls, and list it with the host"
+                    "Create a Secret with kontiki ctl create secret tls, and list it with the host"
                         + " under tls."))
             .orElse(Trace.EMPTY);
     return certificate

@@ -74,7 +74,7 @@ class NamespaceLimitsTest {
   void aNewClusterRefusesUntilAnAdministratorRaisesTheShare() throws Exception {
     start();
     assertThat(admin.text("/metrics")).doesNotContain(EXCEEDED);
-    assertThat(create().rejected(403)).contains("default share", "kubectl create quota");
+    assertThat(create().rejected(403)).contains("default share", "kontiki ctl create quota");
     assertThat(admin.text("/metrics"))
         .contains(
             EXCEEDED,

@@ -87,7 +87,7 @@ final class FederationTokenCommand extends AbstractFederationCommand {
         throw new IOException(
             ("with these labels, the ManifestSet %s would no longer select %s, and would delete its"
                  + " objects there; if you want that, change the labels of the ClusterProfile with"
-                 + " kubectl")
+                 + " 'kontiki ctl label'")
                 .formatted(name(object), cluster));
       }
     }

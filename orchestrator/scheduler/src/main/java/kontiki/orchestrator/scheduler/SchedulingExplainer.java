@@ -191,11 +191,11 @@ public final class SchedulingExplainer {
     return switch (plugin) {
       case "NodeResourcesFit" -> suggestForResources(pod, snapshot, rejected);
       case "DynamicResources" ->
-          "compare the claims with the devices that drivers publish: kubectl get"
+          "compare the claims with the devices that drivers publish: kontiki ctl get"
               + " resourceclaims,resourceclaimtemplates,deviceclasses,resourceslices,devicetaintrules";
       case "TaintToleration" ->
-          "add a toleration to the pod, or remove the taint: kubectl taint nodes NODE KEY-";
-      case "NodeUnschedulable" -> "make the node schedulable again: kubectl uncordon NODE";
+          "add a toleration to the pod, or remove the taint: kontiki ctl taint nodes NODE KEY-";
+      case "NodeUnschedulable" -> "make the node schedulable again: kontiki ctl uncordon NODE";
       case "NodeAffinity" ->
           "label a node to match the pod's nodeSelector"
               + describeSelector(pod.pod().getSpec().getNodeSelector())
@@ -204,11 +204,11 @@ public final class SchedulingExplainer {
           "upgrade a node's kubelet, or remove the pod's RestartAllContainers rules";
       case "NodePorts" -> "remove hostPort and use a Service, or choose another port";
       case "NodeVolumeLimits" ->
-          "add nodes: the CSI driver is missing or at its volume limit (kubectl get csinode -o"
+          "add nodes: the CSI driver is missing or at its volume limit (kontiki ctl get csinode -o"
               + " yaml)";
       case "VolumeBinding" ->
           describeMissingClasses(pod, snapshot.storage())
-              + "check the PVCs: kubectl describe pvc; each needs a provisioner, or a PV of its"
+              + "check the PVCs: kontiki ctl describe pvc; each needs a provisioner, or a PV of its"
               + " class, size and access mode that this node can access";
       case "VolumeRestrictions" ->
           "delete the pod that uses the PVC, or create a PVC that pods can share: ReadWriteOnce";

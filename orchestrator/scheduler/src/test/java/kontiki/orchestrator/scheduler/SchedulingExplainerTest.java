@@ -91,7 +91,7 @@ class SchedulingExplainerTest {
                 assertThat(room)
                     .startsWith("NodeResourcesFit: the pod requests 2 of cpu")
                     .contains("more than 4 free"),
-            open -> assertThat(open).contains("kubectl uncordon"));
+            open -> assertThat(open).contains("kontiki ctl uncordon"));
   }
 
   @Test

@@ -65,7 +65,7 @@ public interface ClusterAccess {
     throw new IOException(
         "cannot grant a role, because "
             + directory.root()
-            + " does not belong to a control plane: check --dir, or use 'kubectl create"
+            + " does not belong to a control plane: check --dir, or use 'kontiki ctl create"
             + " rolebinding'");
   }
 }

@@ -116,7 +116,7 @@ class CtlProblemsTest {
     try {
       assertThat(problems(kubeconfig, "-n quiet").text())
           .contains("secret/bad in namespace quiet (critical, KontikiObjectUnreadable)", key)
-          .containsIgnoringWhitespaces("kubectl delete --raw '" + deletion + "'");
+          .containsIgnoringWhitespaces("kontiki ctl delete --raw '" + deletion + "'");
       assertThat(problems(kubeconfig, "-n shop").text()).doesNotContain(key);
     } finally {
       admin.delete(deletion).ok();

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the links, indexes and command lines of the documentation. */
 class DocsTest {
   private static final Path DOCS = MarkdownPage.ROOT.resolve("docs");
+
+  /** Matches kubectl with a flag or one of its commands, but not in a sentence. */
+  private static final Pattern KUBECTL_COMMAND =
+      Pattern.compile(
+          "\\bkubectl"
+              + " (-|(annotate|apply|auth|autoscale|certificate|config|cordon|cp|create|debug|delete|describe|diff|drain|edit|exec|explain|expose|get|label|logs|patch|port-forward|replace|rollout|run|scale|set|taint|top|uncordon|wait)\\b)");
 
   private static List<MarkdownPage> pages;
 
@@ -74,6 +81,48 @@ class DocsTest {
     }
     assertThat(errors).isEmpty();
     assertThat(commands).isGreaterThan(300);
+  }
+
+  @Test
+  void theManualNeedsNoKubectl() {
+    // These pages compare the two programs, or describe what kubectl's own users see.
+    String aboutKubectl =
+        "(CHANGELOG|compatibility|ctl|deleting-data|log-retention|performance|upgrade-from-0.1).md";
+    List<String> found = new ArrayList<>();
+    for (MarkdownPage page : pages) {
+      if (!page.toString().matches("docs/(development/.*|decisions/.*|" + aboutKubectl + ")")) {
+        page.text()
+            .lines()
+            .filter(KUBECTL_COMMAND.asPredicate())
+            .forEach(line -> found.add(page + ": " + line));
+      }
+    }
+    assertThat(found).as("lines to change to 'kontiki ctl'").isEmpty();
+  }
+
+  @Test
+  void messagesNeedNoKubectl() throws IOException {
+    // These are about a cluster that kubeadm still runs, and about debugging an image without sh.
+    String exceptions = ".*(StoredObjectDecoder|TerminalSession).java";
+    Pattern lineOfCode = Pattern.compile("^(?!\\s*(/?\\*|//)).*" + KUBECTL_COMMAND.pattern());
+    List<String> found = new ArrayList<>();
+    List<Path> files = new ArrayList<>();
+    try (Stream<Path> roots =
+        Files.find(MarkdownPage.ROOT, 5, (path, _) -> path.endsWith("src/main"))) {
+      for (Path root : roots.toList()) {
+        try (Stream<Path> sources = Files.walk(root)) {
+          sources.filter(file -> file.toString().matches(".*[.](java|txt)")).forEach(files::add);
+        }
+      }
+    }
+    files.removeIf(file -> file.toString().matches(exceptions));
+    for (Path file : files) {
+      Files.readAllLines(file).stream()
+          .filter(line -> line.contains("kubectl") && lineOfCode.matcher(line).find())
+          .forEach(line -> found.add(file + ": " + line));
+    }
+    assertThat(files).hasSizeGreaterThan(1000);
+    assertThat(found).as("lines to change to 'kontiki ctl'").isEmpty();
   }
 
   @ParameterizedTest

@@ -59,7 +59,7 @@ public final class AllowedNamespacesAnnotation {
             .filter(name -> Names.dnsSubdomain(name).isEmpty())
             .sorted()
             .collect(Collectors.joining(","));
-    return "kubectl -n %s annotate --overwrite service %s %s=%s"
+    return "kontiki ctl -n %s annotate --overwrite service %s %s=%s"
         .formatted(
             service.getMetadata().getNamespace(), service.getMetadata().getName(), ANNOTATION, all);
   }

@@ -225,6 +225,7 @@ class IngressIsolationTest {
         .containsExactly(0, 1, 1);
     assertThat(cluster.events("a/web"))
         .endsWith(
-            "kubectl -n sso annotate --overwrite service auth kontiki.io/allowed-namespaces=a,b");
+            "kontiki ctl -n sso annotate --overwrite service auth"
+                + " kontiki.io/allowed-namespaces=a,b");
   }
 }

@@ -38,7 +38,7 @@ public record RegistrationSettings(
                 LABELS
                     + ": a node may not give itself the label "
                     + key
-                    + ": use your own prefix or node.kubernetes.io, or run 'kubectl label node'"
+                    + ": use your own prefix or node.kubernetes.io, or run 'kontiki ctl label node'"
                     + " later");
           }
           labels.put(key, String.valueOf(value));

@@ -199,8 +199,8 @@ final class EndpointCheck {
           Stage.ENDPOINTS,
           "%s: its selector %s matches no pod."
               .formatted(start, ClusterReader.selector(service.getSpec().getSelector())),
-          "Start its pods, or correct the selector. Compare with: kubectl get pods --show-labels -n"
-              + " "
+          "Start its pods, or correct the selector. Compare with: kontiki ctl get pods"
+              + " --show-labels -n "
               + service.getMetadata().getNamespace());
     }
     String name = port.map(ServicePort::getTargetPort).map(IntOrString::getStrVal).orElse("");

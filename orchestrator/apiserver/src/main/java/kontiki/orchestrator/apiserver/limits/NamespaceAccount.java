@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class NamespaceAccount {
   private static final long MAX_RETRY_SECONDS = 60;
   private static final String RAISE =
-      ". A cluster administrator can raise it with: kubectl create quota %s -n %s --hard=%s=%dKi";
+      ". A cluster administrator can raise it with: kontiki ctl create quota %s -n %s"
+          + " --hard=%s=%dKi";
 
   private record Stored(long revision, ObjectSize growth) {}
 

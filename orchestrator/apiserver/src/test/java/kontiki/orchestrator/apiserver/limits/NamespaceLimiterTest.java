@@ -106,7 +106,7 @@ class NamespaceLimiterTest {
 
     assertThat(write(ADMIN, "more", 1, 0).message())
         .contains("default share of the control plane's memory", "of 2048Ki")
-        .containsPattern("kubectl create quota object-memory -n shop --hard=\\S+=4\\d{3}Ki");
+        .containsPattern("kontiki ctl create quota object-memory -n shop --hard=\\S+=4\\d{3}Ki");
     assertThat(write(TENANT, "c0", 799_999, 0).code()).isEqualTo(200);
     assertThat(renew(1_000).code()).isEqualTo(200);
     assertThatItCanBeDeleted();

@@ -61,7 +61,7 @@ public record CreateRoute(ClusterAccess cluster) {
     return new CreateResult(
         batch.results,
         EquivalentCommand.of(
-            List.of("kubectl", "create", "-f", "FILE"),
+            List.of("kontiki", "ctl", "create", "-f", "FILE"),
             oneNamespace ? namespace : "",
             cluster.config().currentContext()));
   }
@@ -112,7 +112,7 @@ public record CreateRoute(ClusterAccess cluster) {
       require(!unreachable, "not sent, because the API server does not respond");
       require(
           resource.verbs().contains("list"),
-          "the server does not store this kind: use kubectl create");
+          "the server does not store this kind: use kontiki ctl create");
       require(
           ref.name().isEmpty() || !hasCreated(ref),
           "the text has this object twice: remove or rename one");

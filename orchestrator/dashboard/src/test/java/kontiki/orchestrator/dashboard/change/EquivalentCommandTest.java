@@ -26,8 +26,8 @@ class EquivalentCommandTest {
                 "admin@prod"))
         .isEqualTo(
             "kontiki ctl scale deployment.apps/web --replicas=3 -n shop --context admin@prod");
-    assertThat(EquivalentCommand.of(List.of("kubectl", "cordon", "a"), "", ""))
-        .isEqualTo("kubectl cordon a");
+    assertThat(EquivalentCommand.of(List.of("kontiki", "ctl", "cordon", "a"), "", ""))
+        .isEqualTo("kontiki ctl cordon a");
   }
 
   @Test

@@ -36,7 +36,8 @@ import kontiki.pki.ca.TextFiles;
 public record UserKubeconfig(Path file) {
   /** What to print if {@link #remove} returns true. */
   public static final String CHOOSE_HINT =
-      "kubectl now uses no cluster: choose one with 'kubectl config use-context NAME'";
+      "kubectl now uses no cluster: choose one with --context NAME, or set current-context in the"
+          + " kubeconfig";
 
   private static final String BACKUP_SUFFIX = ".before-kontiki";
   private static final String CA_DATA = "certificate-authority-data";

@@ -20,8 +20,9 @@ public record UnreadableObjectProblem(JsonObject item) {
 
   public String nextStep() {
     String deletion =
-        ("run \"kubectl delete --raw '%s?ignoreStoreReadErrorWithClusterBreakingPotential=true'\","
-                + " which deletes it without admission or finalizers")
+        ("run \"kontiki ctl delete --raw"
+             + " '%s?ignoreStoreReadErrorWithClusterBreakingPotential=true'\", which deletes it"
+             + " without admission or finalizers")
             .formatted(item.string("path", ""));
     return Boolean.TRUE.equals(item.get("undecryptable"))
         ? "restore its encryption key; only if that is lost, " + deletion

@@ -91,7 +91,7 @@ public record ControlPlaneRemover(ClusterSpec spec) {
               .toList();
       if (lost.isEmpty()) {
         throw new IOException(
-            "there is no etcd member on %1$s: run '%2$s status' to list the members. If only its Node is left, run 'kubectl delete node %1$s'"
+            "there is no etcd member on %1$s: run '%2$s status' to list the members. If only its Node is left, run 'kontiki ctl delete node %1$s'"
                 .formatted(name, ProgramName.NAME));
       }
       if (EtcdMembership.responds(lost.getFirst(), pki())) {

@@ -111,15 +111,15 @@ public record JoinCertificateRequester(PkiDirectory pki, String node, Consumer<S
             "waiting for the CSR to be approved, which takes up to a minute after the controllers"
                 + " start. If it takes longer and an old node "
                 + node
-                + " still exists, run 'kubectl delete node "
+                + " still exists, run 'kontiki ctl delete node "
                 + node
-                + "'; otherwise run 'kubectl certificate approve "
+                + "'; otherwise run 'kontiki ctl certificate approve "
                 + name
                 + "'");
       }
     } while (poller.pause());
     throw new IOException(
-        ("CSR %s was not approved within %s minutes: inspect it with 'kubectl describe csr"
+        ("CSR %s was not approved within %s minutes: inspect it with 'kontiki ctl describe csr"
                 + " %s', then try again")
             .formatted(name, APPROVAL_TIMEOUT.toMinutes(), name));
   }

@@ -56,11 +56,11 @@ record NodeUpdateProbe(ClusterSpec spec, ApiClient api) {
   }
 
   private String advice() {
-    String kubectl =
+    String ctl =
         spec.hasControlPlane()
-            ? "sudo kubectl --kubeconfig " + spec.layout().adminKubeconfig()
-            : "kubectl";
+            ? "sudo kontiki ctl --kubeconfig " + spec.layout().adminKubeconfig()
+            : "kontiki ctl";
     return "If that names a webhook, repair it or delete its configuration, which '%s get mutatingwebhookconfigurations,validatingwebhookconfigurations' lists"
-        .formatted(kubectl);
+        .formatted(ctl);
   }
 }

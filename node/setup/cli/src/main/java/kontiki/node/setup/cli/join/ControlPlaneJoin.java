@@ -187,7 +187,7 @@ record ControlPlaneJoin(StepPrinter printer) {
         .isPresent()) {
       throw new IOException(
           ("a node named %s already exists: choose another name with --node-name, or run"
-                  + " 'kubectl delete node %s' if it was this host")
+                  + " 'kontiki ctl delete node %s' if it was this host")
               .formatted(name, name));
     }
   }

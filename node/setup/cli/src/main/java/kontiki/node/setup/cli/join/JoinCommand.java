@@ -442,7 +442,7 @@ public final class JoinCommand extends HostCommand {
                     ? " and a control plane of the cluster. '"
                         + ProgramName.NAME
                         + " status' shows how many failures etcd tolerates."
-                    : " of the cluster at %s. Run 'kubectl get nodes' on the control plane to see it."
+                    : " of the cluster at %s. Run 'kontiki ctl get nodes' on the control plane to see it."
                         .formatted(cluster.network().server())));
   }
 }

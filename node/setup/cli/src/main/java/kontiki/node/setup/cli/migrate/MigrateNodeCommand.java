@@ -61,7 +61,7 @@ final class MigrateNodeCommand extends HostCommand {
       } else if (dryRun.runOrPrint(steps(cluster, printer), out())) {
         out()
             .printf(
-                "This host now runs Kontiki's kubelet. Run 'kubectl uncordon %s'.%n",
+                "This host now runs Kontiki's kubelet. Run 'kontiki ctl uncordon %s'.%n",
                 cluster.network().node());
       }
     }

@@ -20,7 +20,11 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  " + ProgramName.IN_HELP + " monitoring rules > kontiki-rules.yaml",
-      "  " + ProgramName.IN_HELP + " monitoring rules --manifest | kubectl apply -n monitoring -f -"
+      "  "
+          + ProgramName.IN_HELP
+          + " monitoring rules --manifest | "
+          + ProgramName.IN_HELP
+          + " ctl apply -n monitoring -f -"
     })
 final class MonitoringRulesCommand extends HostCommand {
   private static final String MANIFEST_HEADER =

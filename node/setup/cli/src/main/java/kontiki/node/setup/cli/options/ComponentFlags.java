@@ -165,7 +165,7 @@ public final class ComponentFlags {
           .getErr()
           .println(
               "warning: labels and taints apply when a node registers; for an existing node, use"
-                  + " 'kubectl label' and 'kubectl taint'");
+                  + " 'kontiki ctl label' and 'kontiki ctl taint'");
     }
     try {
       return (enablesGateway ? cluster.withGateway() : cluster)

@@ -55,9 +55,9 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  kubectl drain NODE --ignore-daemonsets     first, to move its pods to other nodes",
+      "  kontiki ctl drain NODE --ignore-daemonsets  first, to move its pods to other nodes",
       "  sudo " + ProgramName.IN_HELP + " reset",
-      "  kubectl delete node NODE                   afterwards, on the control plane",
+      "  kontiki ctl delete node NODE                afterwards, on the control plane",
       "  sudo "
           + ProgramName.IN_HELP
           + " reset --lost NODE     on another control plane, if NODE is lost"
@@ -276,7 +276,7 @@ public final class ResetCommand extends HostCommand {
     try (ApiClient api = ApiClient.connect(others)) {
       api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
     } catch (ApiException failure) {
-      warn(failure.getMessage() + "; run 'kubectl delete node " + node + "' later");
+      warn(failure.getMessage() + "; run 'kontiki ctl delete node " + node + "' later");
     }
   }
 
@@ -290,7 +290,7 @@ public final class ResetCommand extends HostCommand {
     return cluster.hasControlPlane()
         ? "The cluster is removed from this host. Other nodes keep their volumes: leave them as"
             + " they are if you will restore a backup."
-        : "This host has left the cluster. On a control plane, run 'kubectl delete node %s'."
+        : "This host has left the cluster. On a control plane, run 'kontiki ctl delete node %s'."
             .formatted(cluster.network().node());
   }
 }

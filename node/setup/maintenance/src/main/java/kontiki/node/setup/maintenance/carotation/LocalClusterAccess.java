@@ -105,7 +105,7 @@ public final class LocalClusterAccess implements ClusterAccess {
     String namespace = grant.namespace();
     if (api.resource(Namespace.class).find(namespace).isEmpty()) {
       throw new IOException(
-          "there is no namespace %1$s: create it with 'kubectl create namespace %1$s'"
+          "there is no namespace %1$s: create it with 'kontiki ctl create namespace %1$s'"
               .formatted(namespace));
     }
     if (grant.kind().equals("Role")) {
@@ -116,7 +116,9 @@ public final class LocalClusterAccess implements ClusterAccess {
       }
     } else if (api.resource(ClusterRole.class).find(grant.role()).isEmpty()) {
       throw new IOException(
-          "there is no ClusterRole " + grant.role() + ": 'kubectl get clusterroles' lists them");
+          "there is no ClusterRole "
+              + grant.role()
+              + ": 'kontiki ctl get clusterroles' lists them");
     }
   }
 
