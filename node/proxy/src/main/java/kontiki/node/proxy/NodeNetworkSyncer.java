@@ -363,8 +363,8 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     } catch (RulesRejectedException rejected) {
       String message =
           ("cannot stop pods from using each other's addresses (%s): use a kernel with"
-               + " CONFIG_NF_TABLES_BRIDGE, or accept that with 'kontiki ctl annotate node %s"
-               + " %s=off'")
+                  + " CONFIG_NF_TABLES_BRIDGE, or accept that with 'kontiki ctl annotate node %s"
+                  + " %s=off'")
               .formatted(rejected.getMessage(), localNode.node(), PodSourceFilter.ANNOTATION);
       if (policies.mayExist()) {
         throw new IOException(message, rejected);

@@ -95,11 +95,11 @@ final class ApplyCommand extends AbstractCtlCommand {
     JsonObject annotated = document.deepCopy();
     annotated.ensureObject("metadata").ensureObject("annotations");
     LastAppliedAnnotation.update(annotated, annotated);
-    // Client-side apply cannot record a manifest that is too large for the annotation.
     JsonObject after;
     if (write.isClientDryRun()) {
       after = annotated;
     } else if (serverSide || lastApplied(annotated).isEmpty()) {
+      // A client-side apply cannot record a manifest that is too large for the annotation.
       after = applyOnServer(session, path, document, before);
     } else if (before == null) {
       after =
@@ -116,13 +116,9 @@ final class ApplyCommand extends AbstractCtlCommand {
               : session.patch(path + clientSideQuery(), resource.kind(), patch);
     }
     if (!write.printsObjects()) {
-      write.report(
-          after,
-          serverSide
-              ? "serverside-applied"
-              : before == null
-                  ? "created"
-                  : isUnchanged(before, after) ? "unchanged" : "configured");
+      String outcome =
+          before == null ? "created" : isUnchanged(before, after) ? "unchanged" : "configured";
+      write.report(after, serverSide ? "serverside-applied" : outcome);
     }
     return after;
   }

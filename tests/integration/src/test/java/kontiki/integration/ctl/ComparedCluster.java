@@ -208,7 +208,11 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /** Passes ctl's {@code --editor=COMMAND} in the environment. */
-  Outcome kubectl(List<String> arguments) throws Exception {
+  Outcome kubectl(List<String> given) throws Exception {
+    List<String> arguments = new ArrayList<>(given);
+    for (int at = arguments.indexOf("--editor"); at >= 0; at = arguments.indexOf("--editor")) {
+      arguments.set(at, EDITOR_FLAG + arguments.remove(at + 1));
+    }
     // Passes the arguments in a file, because the JVM would encode them in the host's locale.
     Path script = directory.resolve("kubectl.sh");
     Files.writeString(

@@ -58,7 +58,21 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference(
               "`top pods -A`", refused("metrics not available").and(line("--all-namespaces"))),
           new KnownDifference(
-              "`--all` with names", refused("specify either names").and(line("--all"))),
+              "`--all` or `-l` with names",
+              refused("specify either names").and(line("--all|--selector"))),
+          new KnownDifference(
+              "notices on stderr",
+              output("^cp|^label .*--output=")
+                  .and(result ->
+                      result
+                          .kubectl()
+                          .out()
+                          .matches("(?s)(Defaulted container|(.*\\n)?label \\S+ not found).*"))),
+          new KnownDifference(
+              "An empty file cancels",
+              line("^edit .*sed -i d ")
+                  .and(OutcomeComparison::ctlChangedNothing)
+                  .and(OutcomeComparison::sameObjects)),
           new KnownDifference(
               "`edit` of several objects", refused("specify one object").and(line("^edit"))),
           new KnownDifference("`delete -A` with", refused("--all-namespaces needs")),

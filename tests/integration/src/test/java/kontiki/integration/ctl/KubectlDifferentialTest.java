@@ -406,9 +406,6 @@ class KubectlDifferentialTest {
           .filter(word -> !word.matches("--output=.*|--show-managed-fields"))
           .toList();
     }
-    if (line.verb().equals("edit")) {
-      return Stream.concat(Stream.of(line.verb()), line.words().stream()).toList();
-    }
     // A client-side apply always overwrites the fields of other managers.
     return line.arguments().stream()
         .filter(word -> line.has("--server-side") || !word.equals("--force-conflicts"))

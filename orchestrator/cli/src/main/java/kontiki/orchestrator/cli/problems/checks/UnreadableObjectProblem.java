@@ -21,8 +21,8 @@ public record UnreadableObjectProblem(JsonObject item) {
   public String nextStep() {
     String deletion =
         ("run \"kontiki ctl delete --raw"
-             + " '%s?ignoreStoreReadErrorWithClusterBreakingPotential=true'\", which deletes it"
-             + " without admission or finalizers")
+                + " '%s?ignoreStoreReadErrorWithClusterBreakingPotential=true'\", which deletes it"
+                + " without admission or finalizers")
             .formatted(item.string("path", ""));
     return Boolean.TRUE.equals(item.get("undecryptable"))
         ? "restore its encryption key; only if that is lost, " + deletion
