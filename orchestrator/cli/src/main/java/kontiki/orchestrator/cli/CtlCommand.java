@@ -1,5 +1,6 @@
 package kontiki.orchestrator.cli;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.function.Supplier;
 import kontiki.base.cli.OptionalCommand;
@@ -145,19 +146,19 @@ public final class CtlCommand implements Runnable {
             subcommand.name(),
             new CommandLine(subcommand.command().get())
                 .setOverwrittenOptionsAllowed(true)
-                .registerConverter(int.class, text -> Integer.valueOf(decimal(text)))
-                .registerConverter(Integer.class, text -> Integer.valueOf(decimal(text)))
-                .registerConverter(long.class, text -> Long.valueOf(decimal(text)))
-                .registerConverter(Long.class, text -> Long.valueOf(decimal(text)))));
+                .registerConverter(int.class, text -> (int) decimal(text, Integer.SIZE))
+                .registerConverter(Integer.class, text -> (int) decimal(text, Integer.SIZE))
+                .registerConverter(long.class, text -> decimal(text, Long.SIZE))
+                .registerConverter(Long.class, text -> decimal(text, Long.SIZE))));
   }
 
   /** Rejects a leading zero, because kubectl reads 010 as 8. */
-  private static String decimal(String text) {
-    if (!text.matches("[-+]?(0|[1-9][0-9]*)")) {
+  private static long decimal(String text, int bits) {
+    if (!text.matches("[-+]?(0|[1-9][0-9]*)") || new BigInteger(text).bitLength() >= bits) {
       throw new TypeConversionException(
-          "'" + text + "' is not a whole number without leading zeros");
+          "'" + text + "' is not a whole number of " + bits + " bits without leading zeros");
     }
-    return text;
+    return Long.parseLong(text);
   }
 
   @Override

@@ -90,4 +90,13 @@ public final class CtlConnectionOptions {
     return new CtlApiConnection(
         config, namespace(config), ServerWarnings.printer(spec.commandLine().getErr()));
   }
+
+  /**
+   * Like {@link #open}, for a command that reads kinds which the user has not named. It omits the
+   * server's warnings, such as that one of those kinds is deprecated.
+   */
+  public CtlApiConnection openWithoutWarnings() throws IOException {
+    KubeConfig config = load();
+    return new CtlApiConnection(config, namespace(config), _ -> {});
+  }
 }

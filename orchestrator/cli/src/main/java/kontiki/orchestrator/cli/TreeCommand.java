@@ -38,7 +38,7 @@ final class TreeCommand extends AbstractCtlCommand {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
-    try (CtlApiConnection session = cluster.open()) {
+    try (CtlApiConnection session = cluster.openWithoutWarnings()) {
       ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       JsonObject object =
           session.get(target.resource().path(session.namespace(), target.requireName()));

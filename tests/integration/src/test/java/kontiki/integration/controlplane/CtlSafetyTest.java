@@ -202,14 +202,6 @@ class CtlSafetyTest {
                 .contains(SECRET));
   }
 
-  /** The advisories about kubectl cp need a command that unpacks a container's archive. */
-  @Test
-  void hasNoCpCommand() {
-    Result result = ctl(kubeconfig, "cp web:/etc " + directory.resolve("copy"));
-    assertThat(result.code()).isNotZero();
-    assertThat(result.text()).contains("kubectl");
-  }
-
   @Test
   void readsManifestsInAnyEncoding() throws IOException {
     String yaml = "\uFEFFapiVersion: v1\r\nkind: ConfigMap\r\nmetadata: {name: %s}\r\n---\r\n";

@@ -35,7 +35,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
                   .and(line("--dry-run|^events|^top"))),
           new KnownDifference(
               "A number with a leading zero",
-              line("=(010|4294967296) ").and(refused("Invalid value for option"))),
+              line("=(010|4294967296) ").and(refused("not a whole number"))),
           new KnownDifference(
               "`my_app`", line("^create deploy.*=my_app").and(OutcomeComparison::sameCode)),
           new KnownDifference(

@@ -98,7 +98,7 @@ public final class ProblemsCommand extends AbstractCtlCommand {
     if (contexts.isGiven()) {
       return checkClusters();
     }
-    try (CtlApiConnection session = cluster.open()) {
+    try (CtlApiConnection session = cluster.openWithoutWarnings()) {
       ProblemReport report = check(session);
       // Documents are escaped too, because they contain the logs of tenants.
       out()

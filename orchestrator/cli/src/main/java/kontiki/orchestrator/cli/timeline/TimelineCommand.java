@@ -81,7 +81,7 @@ public final class TimelineCommand extends AbstractCtlCommand {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--" + e.getMessage(), e);
     }
-    try (CtlApiConnection session = cluster.open()) {
+    try (CtlApiConnection session = cluster.openWithoutWarnings()) {
       ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       WorkloadName workload =
           new WorkloadName(target.resource(), session.namespace(), target.requireName());
