@@ -174,7 +174,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
   }
 
   private static boolean differsOnlyInLabelOutcome(OutcomeComparison result) {
-    String outcome = " (labeled|unlabeled|modified)|(?m)^label .* not found.\n";
+    String outcome = " ((not |un)?labeled|modified)|(?m)^label .* not found.\n";
     return result
         .ctl()
         .out()

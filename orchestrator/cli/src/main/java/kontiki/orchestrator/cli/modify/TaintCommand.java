@@ -67,7 +67,9 @@ public final class TaintCommand extends AbstractModifyCommand {
       if (!session.discovery().type(given.objects().getFirst()).qualified().equals("node")) {
         throw usageError("only nodes have taints: start with 'taint nodes'");
       }
-      forEach(select(session, given.objects()), node -> updateWithRetry(session, node));
+      List<String> nodes =
+          given.objects().stream().map(word -> word.replaceFirst("^(no|nodes?)/", "")).toList();
+      forEach(select(session, nodes), node -> updateWithRetry(session, node));
       return exitCode();
     }
   }
