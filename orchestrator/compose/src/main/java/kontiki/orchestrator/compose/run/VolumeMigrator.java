@@ -118,10 +118,10 @@ public record VolumeMigrator(ImageChecker checker) {
   }
 
   private void moveOrFail(ServicePlan plan, ProjectObject pod, List<ProjectObject> pvcs)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     try {
       move(plan, pod, pvcs);
-    } catch (ComposeException | ApiException e) {
+    } catch (ComposeException | ApiException | IOException e) {
       throw new ComposeException(
           "cannot move the data in %s of %s to PVCs: %s. Do not delete the pod %s, which has the only copy. Fix the cause and run 'up' again, or discard the data with 'up --renew-anon-volumes %2$s'"
               .formatted(
