@@ -36,6 +36,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-setup-bootstrap</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-setup-maintenance</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-embedded</artifactId><scope>test</scope></dependency>

@@ -41,6 +41,8 @@ commands:
   ctl wait: {pod/command-plain --for=condition=Ready --timeout=1s: command-plain}
   ctl rollout status: {deployment/command-line-plain --timeout=1s: Waiting|deadline}
   ctl rollout history: {deployment/command-line-plain: REVISION}
+  ctl auth can-i: {--list: Verbs}
+  ctl auth whoami: {"": Username}
   ctl top node: {"": kn1}
   ctl top pod: {"": probe-output}
   status: {--nodes: kubelet, -o json: kubelet}
@@ -59,8 +61,9 @@ skipped:
   they change something: [up, down, init, join, reset, migrate, simulate, upgrade apply, upgrade cluster, image load, image rm,
     registry set, registry remove, secrets rotate, token create, token delete, backup configure, backup create, backup restore, backup rm,
     backup start, ctl apply, ctl bench, ctl create, ctl delete, ctl expose, ctl run, ctl scale, ctl undo,
+    ctl annotate, ctl certificate, ctl cordon, ctl drain, ctl edit, ctl label, ctl patch, ctl set, ctl taint, ctl uncordon,
     ctl rollout pause, ctl rollout restart, ctl rollout resume, ctl rollout undo]
   they are servers: [apiserver, controllers, dashboard, etcd, gateway, kubelet, proxy, scheduler, together]
-  their user can read every Secret or the pod's: [kv, backup show, backup verify, ctl exec, ctl port-forward]
+  their user can read every Secret or the pod's: [kv, backup show, backup verify, ctl cp, ctl exec, ctl port-forward]
   they do not read the cluster: [chaos, completion, config, envtest, monitoring rules, pki, test-cluster]
   they read only their own projects or a hub: [compose, federation]

@@ -34,6 +34,7 @@ class ClusterSelectionTest {
           "config",
           "compose config",
           "compose convert",
+          "compose version",
           "monitoring rules",
           "completion",
           "envtest",

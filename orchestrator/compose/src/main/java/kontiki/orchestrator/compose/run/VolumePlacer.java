@@ -111,7 +111,7 @@ record VolumePlacer(ProjectClient client) {
       Set<String> nodes = nodesThatMount(path);
       if (nodes.size() > 1 && !nodesAreLocal()) {
         throw new ComposeException(
-            "pods use %s on the nodes %s, and a writable bind mount must stay on one; if the nodes share these files, use --bind-mounts shared, or else move the data to one node and run 'down' first"
+            "pods use %s on the nodes %s, and a writable bind mount must stay on one; if the nodes share these files, use --bind-mounts shared, or else move the data to one node and run 'kontiki compose down' first, which deletes the pods"
                 .formatted(path, nodes));
       }
     }

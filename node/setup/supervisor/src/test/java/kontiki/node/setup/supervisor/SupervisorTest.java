@@ -15,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import kontiki.base.Release;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
@@ -138,8 +137,6 @@ class SupervisorTest {
     await(() -> report("apiserver").process().filter(changed::matchesSettingsOf).isPresent());
     assertThat(unchanged.isAlive()).isTrue();
   }
-
-
 
   private ProcessSpec withSettings(String name, String settings) {
     ProcessSpec process = process(name, "exec sleep 1000");
