@@ -38,6 +38,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   private final @Nullable Tunnel tunnel;
   private @Nullable HttpClient current;
   private @Nullable SSLContext context;
+  private boolean closed;
 
   private HttpsClient(TlsIdentity identity, boolean http2, @Nullable ServerVerification server) {
     this(identity, http2, server, null);
@@ -131,7 +132,11 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
       // It looks up the server's name, which may block.
       Thread.startVirtualThread(() -> DeadPeerDetection.enable(request.uri()));
     }
-    return client(request.uri()).sendAsync(route(request), body);
+    try {
+      return client(request.uri()).sendAsync(route(request), body);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private HttpRequest route(HttpRequest request) {
@@ -155,7 +160,10 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return UpgradedConnection.open(socket, CONNECT_TIMEOUT, request);
   }
 
-  private synchronized HttpClient client(URI uri) {
+  private synchronized HttpClient client(URI uri) throws IOException {
+    if (closed) {
+      throw new IOException("the client is closed");
+    }
     if (!"https".equals(uri.getScheme())) {
       throw new IllegalArgumentException("'" + uri + "' is not an https address");
     }
@@ -189,9 +197,10 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return parameters;
   }
 
-  /** Aborts all requests in progress. */
+  /** Aborts all requests in progress, and makes later ones fail. */
   @Override
   public synchronized void close() {
+    closed = true;
     if (current != null) {
       current.shutdownNow();
       current = null;

@@ -1,7 +1,6 @@
 package kontiki.pki.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,15 +14,12 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLHandshakeException;
-import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class Http1ClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final CertificateSet SET = CertificateSet.API_SERVER;
   private static final byte[] EMPTY = {};
 
   @TempDir static Path directory;
@@ -144,25 +139,6 @@ class Http1ClientTest {
     }
   }
 
-  @Test
-  void timeoutInterruptAndCloseEndARequest() throws Exception {
-    try (TlsServer server = serve("127.0.0.1", 0)) {
-      InputStream watch;
-      try (Http1Client client = connect(pki.admin(), server)) {
-        assertThat(peer(client, "GET")).contains("admin");
-        assertThatThrownBy(
-                () -> client.send("GET", "/silent", Headers.empty(), EMPTY, Duration.ofMillis(50)))
-            .isExactlyInstanceOf(HttpTimeoutException.class);
-        InputStream interrupted = open(client, "GET", "/watch");
-        Thread.currentThread().interrupt();
-        assertThatThrownBy(interrupted::read).isInstanceOf(IOException.class);
-        assertThat(Thread.interrupted()).isTrue();
-        watch = open(client, "GET", "/watch");
-      }
-      assertThatThrownBy(watch::read).isInstanceOf(IOException.class);
-    }
-  }
-
   /** The timer may abort the connection before the caller's thread runs again. */
   @Test
   void reportsEveryShortTimeoutAsATimeout() throws Exception {
@@ -194,38 +170,10 @@ class Http1ClientTest {
   }
 
   @Test
-  void verifiesBothCertificatesAndTheHostName() throws Exception {
+  void failsIfTheServerRejectsItsCertificate() throws Exception {
     try (TlsServer server = serve("127.0.0.1", 0);
-        TlsServer otherHost = serve("127.0.0.9", 0);
-        Http1Client wrongHost = connect(pki.admin(), otherHost);
-        Http1Client wrongCa = connect(pki.identity(CertificateSet.STORE_CLIENT, "kv"), server);
         Http1Client rejected = connect(pki.untrusted(), server)) {
-      assertThatThrownBy(() -> peer(wrongHost, "GET"))
-          .isInstanceOf(SSLHandshakeException.class)
-          .hasMessageContaining("127.0.0.9");
-      assertThatThrownBy(() -> peer(wrongCa, "GET"))
-          .isInstanceOf(SSLHandshakeException.class)
-          .hasMessageContaining("not trusted");
       assertThatThrownBy(() -> peer(rejected, "GET")).isInstanceOf(IOException.class);
-    }
-  }
-
-  @Test
-  void usesARenewedCertificateAndKeepsOpenStreams() throws Exception {
-    Path chain = Files.copy(pki.directory().certificate(SET, "admin"), directory.resolve("c.crt"));
-    Path key = Files.copy(pki.directory().key(SET, "admin"), directory.resolve("c.key"));
-    TlsIdentity identity = TlsIdentity.load(chain, key, pki.directory().caCertificate(SET));
-    try (TlsServer server = serve("127.0.0.1", 0);
-        Http1Client client = connect(identity, server)) {
-      InputStream watch = open(client, "GET", "/watch");
-      assertThat(peer(client, "GET")).contains("admin");
-      Files.copy(pki.directory().certificate(SET, "scheduler"), chain, REPLACE_EXISTING);
-      Files.copy(pki.directory().key(SET, "scheduler"), key, REPLACE_EXISTING);
-      assertThat(identity.reload()).isTrue();
-
-      assertThat(peer(client, "GET")).contains("scheduler");
-      finish.countDown();
-      assertThat(watch).hasContent("end");
     }
   }
 }

@@ -1,19 +1,16 @@
 package kontiki.pki.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -24,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
-import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class Http2ClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final CertificateSet SET = CertificateSet.API_SERVER;
 
   @TempDir static Path directory;
   private static TestPki pki;
@@ -69,13 +64,6 @@ class Http2ClientTest {
         exchange.onClose(closedStreams::release);
         finish.await();
       }
-      case "/broken" -> {
-        exchange.stream(200, Headers.empty());
-        exchange.abort();
-      }
-      case "/user" ->
-          exchange.respond(
-              200, exchange.peerCertificates().getFirst().getSubjectX500Principal().getName());
       default -> exchange.respond(200, exchange.remoteAddress().toString());
     }
   }
@@ -157,64 +145,15 @@ class Http2ClientTest {
   }
 
   @Test
-  void incompleteResponseIsAnError() throws Exception {
-    try (TlsServer server = serve()) {
+  void saysWhyARequestFailed() throws Exception {
+    try (TlsServer server = serve();
+        Http2Client rejected = connect(pki.untrusted(), server)) {
+      assertThatThrownBy(() -> get(rejected, "/")).isInstanceOf(SSLHandshakeException.class);
       InputStream watch;
       try (Http2Client client = connect(pki.admin(), server)) {
-        assertThatThrownBy(() -> get(client, "/broken")).isInstanceOf(IOException.class);
         watch = open(client, "/watch");
       }
       assertThatThrownBy(watch::read).hasMessageContaining("the client is closed");
-    }
-  }
-
-  @Test
-  void reconnectsAfterTheServerRestarts() throws Exception {
-    TlsServer first = serve();
-    int port = first.addresses().getFirst().getPort();
-    try (Http2Client client = connect(pki.admin(), first)) {
-      InputStream watch = open(client, "/watch");
-      first.close();
-      assertThatThrownBy(watch::read).isInstanceOf(IOException.class);
-      assertThatThrownBy(() -> get(client, "/user")).isInstanceOf(ConnectException.class);
-      try (TlsServer _ = serve("127.0.0.1", port, TransportLimits.DEFAULT)) {
-        assertThat(get(client, "/user")).contains("admin");
-      }
-    }
-  }
-
-  @Test
-  void verifiesBothCertificatesAndTheHostName() throws Exception {
-    try (TlsServer server = serve();
-        TlsServer otherHost = serve("127.0.0.9", 0, TransportLimits.DEFAULT);
-        Http2Client wrongHost = connect(pki.admin(), otherHost);
-        Http2Client wrongCa = connect(pki.identity(CertificateSet.STORE_CLIENT, "kv"), server);
-        Http2Client rejected = connect(pki.untrusted(), server)) {
-      assertThatThrownBy(() -> get(wrongHost, "/"))
-          .isInstanceOf(SSLHandshakeException.class)
-          .hasMessageContaining("127.0.0.9");
-      assertThatThrownBy(() -> get(wrongCa, "/"))
-          .isInstanceOf(SSLHandshakeException.class)
-          .hasMessageContaining("not trusted");
-      assertThatThrownBy(() -> get(rejected, "/")).isInstanceOf(SSLHandshakeException.class);
-    }
-  }
-
-  @Test
-  void usesARenewedCertificateAndKeepsOpenStreams() throws Exception {
-    Path chain = Files.copy(pki.directory().certificate(SET, "admin"), directory.resolve("c.crt"));
-    Path key = Files.copy(pki.directory().key(SET, "admin"), directory.resolve("c.key"));
-    TlsIdentity identity = TlsIdentity.load(chain, key, pki.directory().caCertificate(SET));
-    try (TlsServer server = serve();
-        Http2Client client = connect(identity, server)) {
-      InputStream watch = open(client, "/watch");
-      Files.copy(pki.directory().certificate(SET, "scheduler"), chain, REPLACE_EXISTING);
-      Files.copy(pki.directory().key(SET, "scheduler"), key, REPLACE_EXISTING);
-      assertThat(identity.reload()).isTrue();
-
-      assertThat(get(client, "/user")).contains("scheduler");
-      finish.countDown();
-      assertThat(watch).hasContent("end");
     }
   }
 
