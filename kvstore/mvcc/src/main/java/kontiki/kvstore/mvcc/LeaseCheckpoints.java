@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import kontiki.kvstore.api.pb.AlarmMember;
 
 /**
- * Encodes the command that records the remaining TTLs of leases. Members of earlier releases stop
- * at a command of an unknown kind, so this one is an additional field in a command that they apply
- * without effect: clearing the alarm NONE. Clients cannot set that field.
+ * Encodes the command that records the remaining TTLs of leases. It is an additional field in a
+ * command that has no other effect: clearing the alarm NONE. Clients cannot set that field. Stored
+ * logs contain this form, and a member of 1.1.0 stops at a command of an unknown kind.
  */
 public final class LeaseCheckpoints {
   /** Holds each lease's ID, followed by its remaining TTL. */

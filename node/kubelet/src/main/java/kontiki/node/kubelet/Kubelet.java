@@ -367,7 +367,6 @@ public final class Kubelet implements AutoCloseable {
             () -> volumeProblems,
             () -> KubeletResolvConfReader.problems(config.settings().resolvConf()),
             () -> FileProblemReporter.reloadFailures(deps.identity(), deps.clientIdentity()),
-            resources.allocators.topology()::problems,
             () -> staticPods.map(StaticPodSource::problems).orElse(List.of()));
     repeat(
         "file-problems",

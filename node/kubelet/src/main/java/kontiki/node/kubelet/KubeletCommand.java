@@ -21,6 +21,7 @@ import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
+import kontiki.node.kubelet.topology.TopologyManager;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
@@ -172,7 +173,9 @@ public final class KubeletCommand implements Callable<Integer> {
           flags.awaitChange(
               files,
               settings,
-              next -> MachineInfo.read(config(next), VersionResponse.getDefaultInstance()));
+              next ->
+                  TopologyManager.checkFit(
+                      next, MachineInfo.read(config(next), VersionResponse.getDefaultInstance())));
           return "the configuration has changed: the kubelet must restart to use it";
         };
     ExecutorService waiters = Executors.newVirtualThreadPerTaskExecutor();

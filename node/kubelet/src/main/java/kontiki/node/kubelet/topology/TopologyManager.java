@@ -48,7 +48,6 @@ import org.slf4j.LoggerFactory;
 public final class TopologyManager {
   private static final Logger LOG = LoggerFactory.getLogger(TopologyManager.class);
 
-  private final List<String> problems = new ArrayList<>();
   private final @Nullable NodeResources node;
   private final PodStateFiles<Checkpoint> files;
   private final CriRuntime runtime;
@@ -66,10 +65,7 @@ public final class TopologyManager {
     }
   }
 
-  /**
-   * Settings that do not fit the host turn the managers off, because earlier releases started with
-   * them.
-   */
+  /** An IllegalArgumentException names a setting that does not fit the host. */
   public TopologyManager(
       KubeletConfig config, MachineInfo machine, CriRuntime runtime, DevicePluginRegistry plugins)
       throws IOException {
@@ -78,16 +74,19 @@ public final class TopologyManager {
             new PodPaths(config.rootDir(), config.logDir()), "placement", Checkpoint.class);
     this.runtime = runtime;
     this.plugins = plugins;
-    this.node = config.settings().topology().isEnabled() ? read(config.settings(), machine) : null;
+    this.node = read(config.settings(), machine);
   }
 
-  /** Returns why the settings do not fit the host, if they do not. */
-  public List<String> problems() {
-    return List.copyOf(problems);
+  /** Throws an IllegalArgumentException if a kubelet could not start with these settings. */
+  public static void checkFit(KubeletSettings settings, MachineInfo machine) throws IOException {
+    var _ = read(settings, machine);
   }
 
-  private @Nullable NodeResources read(KubeletSettings settings, MachineInfo machine)
+  private static @Nullable NodeResources read(KubeletSettings settings, MachineInfo machine)
       throws IOException {
+    if (!settings.topology().isEnabled()) {
+      return null;
+    }
     Map<String, Long> memory = new TreeMap<>();
     machine
         .capacity()
@@ -95,18 +94,12 @@ public final class TopologyManager {
     memory.keySet().removeIf(name -> !Placement.isMemory(name));
     var cpu = settings.reserved().amounts().get("cpu");
     var bytes = settings.reserved().amounts().get("memory");
-    try {
-      return NodeResources.of(
-          MachineTopology.read(Path.of("/sys/devices/system"), memory),
-          settings.topology(),
-          cpu == null ? 0 : (int) Math.ceilDiv(cpu.milli(), 1000),
-          (bytes == null ? 0 : bytes.units())
-              + settings.pressure().hardThreshold(EvictionSignal.MEMORY, machine.memoryBytes()));
-    } catch (IllegalArgumentException invalid) {
-      problems.add("the CPU, memory and topology managers are off: " + invalid.getMessage());
-      LOG.error("event=configuration-without-effect error={}", problems.getLast());
-      return null;
-    }
+    return NodeResources.of(
+        MachineTopology.read(Path.of("/sys/devices/system"), memory),
+        settings.topology(),
+        cpu == null ? 0 : (int) Math.ceilDiv(cpu.milli(), 1000),
+        (bytes == null ? 0 : bytes.units())
+            + settings.pressure().hardThreshold(EvictionSignal.MEMORY, machine.memoryBytes()));
   }
 
   public boolean pinsCpus() {

@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -99,5 +100,13 @@ class TopologyManagerTest {
       kubelet.awaitGone("pinned");
       kubelet.run("next", GUARANTEED.formatted("next"));
     }
+  }
+
+  @Test
+  void kubeletDoesNotStartWithSettingsThatDoNotFitTheHost(@TempDir Path directory) {
+    assertThatThrownBy(() ->
+            FakeNode.start(directory, "cpuManagerPolicy", "static", "reservedSystemCPUs", "9999")
+                .close())
+        .hasMessageContaining("reservedSystemCPUs must list only online CPUs");
   }
 }

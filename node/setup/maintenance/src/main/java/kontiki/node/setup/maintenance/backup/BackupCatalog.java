@@ -118,16 +118,6 @@ public record BackupCatalog(
     return entries.stream().allMatch(entry -> manifests.containsKey(entry.id()));
   }
 
-  /** Returns the needed snapshots of a node, without the volumes' that a stored backup has made. */
-  List<String> snapshotsOfExpiredBackups(String node) {
-    Set<String> needed = neededSnapshots(node);
-    manifests.values().stream()
-        .flatMap(Manifest::allCopies)
-        .filter(copy -> manifests.containsKey(copy.backup()))
-        .forEach(copy -> needed.remove(copy.snapshot()));
-    return List.copyOf(needed);
-  }
-
   private Set<String> neededSnapshots(String node) {
     Set<String> needed = new TreeSet<>();
     manifests.values().forEach(manifest -> needed.addAll(manifest.snapshotsOf(node)));

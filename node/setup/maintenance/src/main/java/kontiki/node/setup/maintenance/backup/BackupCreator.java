@@ -9,11 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
 import kontiki.node.setup.maintenance.backup.Manifest.HostCopy;
-import kontiki.node.setup.maintenance.backup.NodeTask.PodHooks;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
@@ -83,7 +81,7 @@ public final class BackupCreator {
     BackupPlan listed = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
     CopyHistory history = catalog.history(stillDiscarded(state.discarded(), listed));
     BackupPlan plan = HostPathClaims.confirm(listed, api, history);
-    TaskPlanner tasks = new TaskPlanner(settings, plan, catalog, history);
+    TaskPlanner tasks = new TaskPlanner(settings, plan, history);
     Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
 
     ManifestBuilder builder = new ManifestBuilder(id, now, plan, deletedSince(plan, pvcs));
@@ -117,18 +115,12 @@ public final class BackupCreator {
 
   private Map<String, NodeChannel.Outcome> runTasks(
       BackupRepository repository, TaskPlanner planner, String id) {
-    Map<String, List<PodHooks>> pods =
-        api.list("/api/v1/pods", "", pod -> !PodGroups.claimsOf(pod).isEmpty()).stream()
-            .collect(
-                Collectors.groupingBy(
-                    pod -> pod.stringOrEmpty("spec", "nodeName"),
-                    Collectors.mapping(PodGroups::read, Collectors.toList())));
+
     List<String> local = context.nodes().localNodes();
     Map<String, NodeTask> tasks = new TreeMap<>();
     for (JsonObject object : api.list(ClusterApi.NODES)) {
       String node = object.stringOrEmpty("metadata", "name");
-      NodeTask.Save save =
-          planner.taskOf(node, id, pods.getOrDefault(node, List.of()), local.indexOf(node) <= 0);
+      NodeTask.Save save = planner.taskOf(node, id, local.indexOf(node) <= 0);
       Destination destination =
           local.contains(node) ? repository.destination() : repository.destination().forWorkers();
       tasks.put(node, new NodeTask(destination, node, repository.nodePassword(node), save, null));

@@ -91,10 +91,9 @@ final class ManifestBuilder {
     }
     for (VolumeCopy copy : result.volumes()) {
       BackupPlan.Planned volume = plan.volumes().get(copy.handle());
-      // A node of release 1.1.0 would have copied the empty directory of a bind mount's PVC.
+
       if (volume != null
           && volume.node().equals(node)
-          && volume.hostPath().equals(copy.details().hostPath())
           && SNAPSHOT_ID.matcher(copy.snapshot()).matches()) {
         var details =
             new Manifest.Details(

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * What a control plane asks of a node: to save its data, or to restore one volume. A node gets the
  * password of one node's repository, never that of the cluster's.
  *
- * <p>During an upgrade, the node may run release 1.0.0, which ignores the fields that it lacks.
+ * <p>Tasks and results are never stored. A host of 1.1.0 can neither read nor send one, because
+ * {@link NodeTaskChannel} encrypts them.
  *
  * @param repositoryNode the node whose repository is used
  */
@@ -21,26 +22,12 @@ public record NodeTask(
     @Nullable Restore restore) {
 
   /**
-   * Saves volumes, in the order of their groups' namespaces.
+   * Saves volumes, in the order in which their namespaces first appear.
    *
    * @param withHost whether to save the host's settings too
-   * @param keptBackups the IDs of the stored backups. A node of 1.0.0 deletes other snapshots.
-   * @param keptSnapshots the snapshots that it must not delete either
    */
   public record Save(
-      String backup,
-      List<VolumeGroup> groups,
-      boolean withHost,
-      boolean withImages,
-      List<String> keptBackups,
-      List<String> keptSnapshots,
-      Limits limits) {
-    public Save {
-      limits =
-          Objects.requireNonNullElse(
-              limits, new Limits(BackupSettings.DEFAULT.maxPauseSeconds(), Map.of()));
-    }
-  }
+      String backup, List<Volume> volumes, boolean withHost, boolean withImages, Limits limits) {}
 
   /**
    * The limits of a node's part of a backup.
@@ -50,8 +37,7 @@ public record NodeTask(
    */
   public record Limits(long pauseSeconds, Map<String, Budget> budgets) {
     Budget of(String namespace) {
-      return budgets.getOrDefault(
-          namespace, new Budget(BackupSettings.DEFAULT.namespaceLimits().seconds(), 0, 0));
+      return Objects.requireNonNull(budgets.get(namespace));
     }
   }
 
@@ -79,12 +65,7 @@ public record NodeTask(
       IfExists ifExists,
       @Nullable VolumeSize size,
       String owner,
-      @Nullable HostPath hostPath) {
-    public Restore {
-      ifExists = Objects.requireNonNullElse(ifExists, IfExists.KEEP);
-      owner = Objects.requireNonNullElse(owner, "");
-    }
-  }
+      @Nullable HostPath hostPath) {}
 
   /**
    * The path on a node that a copy was made from.
@@ -112,13 +93,8 @@ public record NodeTask(
    */
   public record Restored(boolean isNew, String replaced) {}
 
-  /**
-   * Volumes that share pods, and so are copied together.
-   *
-   * @param pauseSeconds how long the pods may be paused; 0 for not at all
-   */
-  public record VolumeGroup(
-      String namespace, List<Volume> volumes, List<PodHooks> pods, long pauseSeconds) {}
+  /** Volumes that share pods, and so are copied together. */
+  public record VolumeGroup(String namespace, List<Volume> volumes, List<PodHooks> pods) {}
 
   /**
    * A volume of the default StorageClass.
@@ -128,12 +104,7 @@ public record NodeTask(
    * @param hostPath the node's path to copy in place of its directory; empty for none
    */
   public record Volume(
-      String handle, String claim, boolean hasData, String parent, String hostPath) {
-    public Volume {
-      hostPath = Objects.requireNonNullElse(hostPath, "");
-      parent = Objects.requireNonNullElse(parent, "");
-    }
-  }
+      String handle, String claim, boolean hasData, String parent, String hostPath) {}
 
   /**
    * A pod that uses a volume, with the commands to run before and after the copy.
@@ -149,6 +120,7 @@ public record NodeTask(
       @Nullable Hook post,
       List<String> claims,
       @Nullable Long pauseSeconds) {
+    /** {@link PodControl} stores these, and release 1.0.0 stored no PVCs. */
     public PodHooks {
       claims = Objects.requireNonNullElse(claims, List.of());
     }
@@ -164,7 +136,7 @@ public record NodeTask(
    * @param hostSnapshot the snapshot with the host's settings; empty for none
    * @param failures each is a subject, a colon and a cause. The subject of a volume's failure is
    *     its PVC, or several, separated by commas.
-   * @param restored null after a backup, and from a node of 1.0.0
+   * @param restored null after a backup
    */
   public record Result(
       List<Manifest.VolumeCopy> volumes,

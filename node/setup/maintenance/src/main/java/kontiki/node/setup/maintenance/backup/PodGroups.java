@@ -65,7 +65,7 @@ public final class PodGroups {
   }
 
   /** Joins the volumes that are connected through pods, and keeps their order. */
-  static List<VolumeGroup> of(List<Volume> volumes, List<PodHooks> pods, long defaultPauseSeconds) {
+  static List<VolumeGroup> of(List<Volume> volumes, List<PodHooks> pods) {
     Map<String, List<PodHooks>> users = new HashMap<>();
     pods.forEach(pod ->
         pod.claims()
@@ -91,13 +91,9 @@ public final class PodGroups {
         }
       }
       if (!joined.isEmpty()) {
-        List<PodHooks> groupPods = List.copyOf(members.values());
         groups.add(
             new VolumeGroup(
-                BackupPlan.namespaceOf(first.claim()),
-                joined,
-                groupPods,
-                pauseSeconds(groupPods, pod -> pod.pre() != null, defaultPauseSeconds)));
+                BackupPlan.namespaceOf(first.claim()), joined, List.copyOf(members.values())));
       }
     }
     return groups;

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
-import kontiki.node.setup.maintenance.backup.NodeTask.PodHooks;
 import kontiki.node.setup.maintenance.backup.NodeTask.Volume;
 import kontiki.node.setup.spec.ProgramName;
 
@@ -21,23 +19,19 @@ final class TaskPlanner {
   /** Bounds the manifest. A namespace with more gets no copies of further volumes. */
   static final int MAX_RETAINED_COPIES = 1000;
 
-  /** Keeps a task within the size of a Secret. Only a node of 1.0.0 misses a larger pod. */
-  private static final int MAX_POD_CHARS = 4096;
-
   private static final long MIN_BUDGET_SECONDS = 60;
 
   private final BackupSettings settings;
-  private final BackupCatalog catalog;
+
   private final CopyHistory history;
   private final Map<String, List<BackupPlan.Planned>> byNode = new HashMap<>();
   private final Map<String, Set<String>> nodesByNamespace = new HashMap<>();
   private final Map<String, List<VolumeCopy>> retainedByNamespace;
   private final Map<String, String> refusals = new HashMap<>();
 
-  TaskPlanner(
-      BackupSettings settings, BackupPlan plan, BackupCatalog catalog, CopyHistory history) {
+  TaskPlanner(BackupSettings settings, BackupPlan plan, CopyHistory history) {
     this.settings = settings;
-    this.catalog = catalog;
+
     this.history = history;
     this.retainedByNamespace =
         history.protectedCopies().stream()
@@ -63,12 +57,8 @@ final class TaskPlanner {
     return refusals;
   }
 
-  /**
-   * Returns a node's task. The namespaces that were smallest last time come first.
-   *
-   * @param pods the node's pods. It reads them again for each group, unless it runs 1.0.0.
-   */
-  NodeTask.Save taskOf(String node, String id, List<PodHooks> pods, boolean withHost) {
+  /** Returns a node's task. The namespaces that were smallest last time come first. */
+  NodeTask.Save taskOf(String node, String id, boolean withHost) {
     Map<String, Long> sizes = new TreeMap<>();
     List<Volume> volumes = new ArrayList<>();
     for (BackupPlan.Planned each : byNode.getOrDefault(node, List.of())) {
@@ -91,14 +81,9 @@ final class TaskPlanner {
     sizes.keySet().forEach(namespace -> budgets.put(namespace, budgetOf(namespace, node)));
     return new NodeTask.Save(
         id,
-        PodGroups.of(
-            volumes,
-            pods.stream().filter(pod -> pod.toString().length() <= MAX_POD_CHARS).toList(),
-            settings.maxPauseSeconds()),
+        volumes,
         withHost,
         settings.images(),
-        catalog.entries().stream().map(Entry::id).toList(),
-        catalog.snapshotsOfExpiredBackups(node),
         new NodeTask.Limits(settings.maxPauseSeconds(), budgets));
   }
 

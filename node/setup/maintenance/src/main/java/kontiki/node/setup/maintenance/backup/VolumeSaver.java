@@ -63,21 +63,19 @@ final class VolumeSaver {
     pods.inherit();
     pods.forgetPauses();
     Map<String, List<Volume>> byNamespace = new LinkedHashMap<>();
-    for (VolumeGroup group : task.groups()) {
-      for (Volume volume : group.volumes()) {
-        Optional<String> refusal = isPresent(volume) ? hostPathRefusal(volume) : Optional.empty();
-        if (refusal.isPresent()) {
-          fail(List.of(volume), refusal.get());
-        } else if (isPresent(volume)) {
-          byNamespace
-              .computeIfAbsent(group.namespace(), _ -> new ArrayList<>())
-              .add(
-                  hasParents
-                      ? volume
-                      : new Volume(volume.handle(), volume.claim(), true, "", volume.hostPath()));
-        } else if (volume.hasData()) {
-          fail(List.of(volume), "its directory is missing on node " + context.node());
-        }
+    for (Volume volume : task.volumes()) {
+      Optional<String> refusal = isPresent(volume) ? hostPathRefusal(volume) : Optional.empty();
+      if (refusal.isPresent()) {
+        fail(List.of(volume), refusal.get());
+      } else if (isPresent(volume)) {
+        byNamespace
+            .computeIfAbsent(BackupPlan.namespaceOf(volume.claim()), _ -> new ArrayList<>())
+            .add(
+                hasParents
+                    ? volume
+                    : new Volume(volume.handle(), volume.claim(), true, "", volume.hostPath()));
+      } else if (volume.hasData()) {
+        fail(List.of(volume), "its directory is missing on node " + context.node());
       }
     }
     byNamespace.forEach(this::saveNamespace);
@@ -115,8 +113,7 @@ final class VolumeSaver {
       List<Volume> volumes = List.copyOf(pending);
       try {
         budget.check("waiting for its turn");
-        VolumeGroup group =
-            PodGroups.of(pending, context.pods(namespace), task.limits().pauseSeconds()).getFirst();
+        VolumeGroup group = PodGroups.of(pending, context.pods(namespace)).getFirst();
         volumes = group.volumes();
         saveGroup(group, budget);
       } catch (TimedOutException tooSlow) {
@@ -143,7 +140,7 @@ final class VolumeSaver {
       }
       var job =
           new GroupCopier.Job(
-              new VolumeGroup(group.namespace(), List.copyOf(accepted.keySet()), group.pods(), 0),
+              new VolumeGroup(group.namespace(), List.copyOf(accepted.keySet()), group.pods()),
               hooked,
               task.limits().pauseSeconds(),
               NodeTaskRunner.tags(task),

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kontiki.node.setup.host.system.FileTrees;
@@ -66,7 +65,11 @@ class BackupPlanTest {
 
   private static VolumeGroup groupOf(Object... annotations) {
     PodHooks pod = pod("p", JsonObject.of(annotations), List.of("a"));
-    return PodGroups.of(List.of(volume("a")), List.of(pod), 10).getFirst();
+    return PodGroups.of(List.of(volume("a")), List.of(pod)).getFirst();
+  }
+
+  private static long pauseSeconds(VolumeGroup group) {
+    return PodGroups.pauseSeconds(group.pods(), pod -> pod.pre() != null, 10);
   }
 
   @ParameterizedTest
@@ -116,7 +119,7 @@ class BackupPlanTest {
       }
 
       List<VolumeGroup> groups =
-          PodGroups.of(claims.stream().map(BackupPlanTest::volume).toList(), pods, 10);
+          PodGroups.of(claims.stream().map(BackupPlanTest::volume).toList(), pods);
 
       assertThat(groups).flatMap(VolumeGroup::volumes).hasSize(12).doesNotHaveDuplicates();
       for (PodHooks pod : pods) {
@@ -136,8 +139,8 @@ class BackupPlanTest {
 
     assertThat(group.pods().getFirst().pre())
         .isEqualTo(new Hook("first", List.of("a", "b c"), 30, true));
-    assertThat(group.pauseSeconds()).isZero();
-    assertThat(groupOf().pauseSeconds()).isEqualTo(10);
+    assertThat(pauseSeconds(group)).isZero();
+    assertThat(pauseSeconds(groupOf())).isEqualTo(10);
   }
 
   @Test
@@ -155,8 +158,8 @@ class BackupPlanTest {
 
     assertThat(group.pods().getFirst().pre())
         .isEqualTo(new Hook("first", List.of("[not json"), 600, false));
-    assertThat(group.pauseSeconds()).isEqualTo(600);
-    assertThat(groupOf("backup.kontiki.io/max-pause", "soon").pauseSeconds()).isEqualTo(10);
+    assertThat(pauseSeconds(group)).isEqualTo(600);
+    assertThat(pauseSeconds(groupOf("backup.kontiki.io/max-pause", "soon"))).isEqualTo(10);
   }
 
   @Test
@@ -196,19 +199,6 @@ class BackupPlanTest {
   }
 
   @Test
-  void hugeHooksDoNotMakeANodesTaskHuge() {
-    BackupPlan plan = BackupPlan.of(List.of(pv("a", NodeDisk.DRIVER, "Bound")), List.of());
-    var catalog = new BackupCatalog(List.of(), new TreeMap<>(), new TreeMap<>(), List.of());
-    PodHooks pod = pod("p", JsonObject.of(PRE + "command", "x".repeat(250_000)), List.of("a"));
-
-    NodeTask.Save task =
-        new TaskPlanner(BackupSettings.DEFAULT, plan, catalog, catalog.history(Set.of()))
-            .taskOf("n1", "20260131-030000", List.of(pod), false);
-
-    assertThat(Json.text(task)).contains("shop/a").hasSizeLessThan(1000);
-  }
-
-  @Test
   void theDetailsOfACopyFromRelease110AreRead() {
     String details =
         """
@@ -219,7 +209,6 @@ class BackupPlanTest {
         .isEqualTo(new Manifest.Details(5, 7, "1Gi", true, false, 0, ""));
   }
 
-  /** A node of 1.0.0 names all volumes of a group in one failure, and sends no details. */
   @Test
   void aNodeIsTrustedOnlyAboutItsOwnVolumes() {
     JsonObject elsewhere = pv("c", NodeDisk.DRIVER, "Bound");
@@ -232,7 +221,7 @@ class BackupPlanTest {
     JsonObject result =
         yaml(
             """
-            hostSnapshot: '', failures: ['shop/x, shop/a: too slow'], bytes: 1, addedBytes: 1, volumes: [
+            hostSnapshot: '', failures: ['shop/a: too slow', 'shop/c: not mine'], bytes: 1, addedBytes: 1, volumes: [
               {handle: pvc-0000000a, snapshot: aaaaaaaa, consistency: LIVE},
               {handle: pvc-0000000b, snapshot: bbbbbbbb, consistency: LIVE, claim: bank/vault},
               {handle: pvc-0000000c, snapshot: cccccccc, consistency: PAUSED}]

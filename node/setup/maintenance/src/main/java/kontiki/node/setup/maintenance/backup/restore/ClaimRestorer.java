@@ -81,17 +81,14 @@ public final class ClaimRestorer {
     } else if (pv.isEmpty()) {
       String node = targets.place(copy);
       targets.check("--to-node");
-      fill(
-          createPv(content, copy, bindClaim(content, copy, pvc, Optional.empty()), node),
-          copy,
-          true);
+      fill(createPv(content, copy, bindClaim(content, copy, pvc, Optional.empty()), node), copy);
     } else if (!hasKeptData) {
       targets.add(ClaimVolumes.nodeOf(pv.get()), copy);
       targets.check("--as and --to-node");
       if (hasData) {
         checkReplacement(pv.get(), copy, prompt);
       }
-      fill(pv.get(), copy, false);
+      fill(pv.get(), copy);
     }
     JsonObject annotations = new JsonObject().put(NamespaceRestorer.IN_PROGRESS, null);
     api.merge(
@@ -334,7 +331,7 @@ public final class ClaimRestorer {
     return pv;
   }
 
-  private void fill(JsonObject pv, VolumeCopy copy, boolean isNew) throws IOException {
+  private void fill(JsonObject pv, VolumeCopy copy) throws IOException {
     List<String> bare = podsWithoutController();
     NodeTask.Restored restored =
         volumes.fill(
@@ -343,13 +340,7 @@ public final class ClaimRestorer {
             copy,
             bare.isEmpty() ? NodeTask.IfExists.REPLACE : NodeTask.IfExists.KEEP,
             request.volumes());
-    if (restored == null && isNew) {
-      return;
-    } else if (restored == null) {
-      throw new IOException(
-          "node %s cannot replace a volume's data: upgrade it to this release"
-              .formatted(ClaimVolumes.nodeOf(pv)));
-    } else if (!restored.isNew()) {
+    if (!restored.isNew()) {
       throw notRecreated(bare);
     } else if (!restored.replaced().isEmpty() && ClaimVolumes.isInPlace(pv, copy)) {
       context

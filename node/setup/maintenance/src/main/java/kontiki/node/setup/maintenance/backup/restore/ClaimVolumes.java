@@ -18,7 +18,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeOwner;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the PVs of restored PVCs, and fills their directories. Stateless. */
 record ClaimVolumes(BackupContext context) {
@@ -125,8 +124,8 @@ record ClaimVolumes(BackupContext context) {
             .equals(claim.stringOrEmpty("namespace") + "/" + claim.stringOrEmpty("name"));
   }
 
-  /** Restores a copy as the directory of a PV. Returns null if the node runs release 1.0.0. */
-  NodeTask.@Nullable Restored fill(
+  /** Restores a copy as the directory of a PV. */
+  NodeTask.Restored fill(
       JsonObject pv,
       BackupSource.Whole backup,
       VolumeCopy copy,
@@ -155,7 +154,9 @@ record ClaimVolumes(BackupContext context) {
       throw new IOException("node " + node + ": " + outcome.error());
     }
     NodeTask.Restored restored = outcome.result().restored();
-    if (restored == null || restored.isNew()) {
+    if (restored == null) {
+      throw new IOException("node " + node + ": it has not reported what it restored");
+    } else if (restored.isNew()) {
       context.progress().accept(node + ": restored " + copy.describe(backup.manifest()));
     }
     return restored;
