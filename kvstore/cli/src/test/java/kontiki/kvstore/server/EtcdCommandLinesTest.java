@@ -210,10 +210,10 @@ class EtcdCommandLinesTest {
   void listensOnLocalhostAtEtcdPortsByDefault() {
     EtcdConfig config = config();
     assertThat(config.name()).isEqualTo("default");
-    assertThat(config.dataDirectory()).isEqualTo(Path.of("default.etcd"));
-    assertThat(config.listenClient()).containsExactly("http://localhost:2379");
-    assertThat(config.listenPeer()).isEqualTo("http://localhost:2380");
-    assertThat(config.client()).isNull();
+    assertThat(config.storage().dataDirectory()).isEqualTo(Path.of("default.etcd"));
+    assertThat(config.clients().listen()).containsExactly("http://localhost:2379");
+    assertThat(config.peers().listen()).isEqualTo("http://localhost:2380");
+    assertThat(config.clients().tls()).isNull();
   }
 
   @Test
@@ -225,8 +225,8 @@ class EtcdCommandLinesTest {
             "--peer-cert-file=c",
             "--peer-key-file=k",
             "--peer-trusted-ca-file=t");
-    assertThat(config.listenClient()).containsExactly("https://localhost:2379");
-    assertThat(config.listenPeer()).isEqualTo("https://localhost:2380");
+    assertThat(config.clients().listen()).containsExactly("https://localhost:2379");
+    assertThat(config.peers().listen()).isEqualTo("https://localhost:2380");
   }
 
   private void certificates() {

@@ -10,12 +10,9 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.EtcdConfig;
 import kontiki.kvstore.server.EtcdServer;
 import kontiki.kvstore.server.InitialCluster;
-import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
-import kontiki.kvstore.server.raft.proposal.ProposerLimits;
-import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
@@ -101,19 +98,18 @@ final class EmbeddedMember implements AutoCloseable {
     RaftSettings raft = RaftSettings.DEFAULT;
     return new EtcdConfig(
         JunitEtcdTempDirectory.MEMBER,
-        directory.data(),
-        null,
-        InitialCluster.parse(
-            JunitEtcdTempDirectory.MEMBER + "=" + peer, directory.root().toString()),
-        false,
-        MembershipSettings.DEFAULT,
-        List.of(client),
-        peer,
-        List.of(client),
-        usesTls ? directory.serverCertificates() : null,
-        directory.serverCertificates(),
-        EtcdConfig.PeerSanCheck.DEFAULT,
-        EtcdConfig.Limits.DEFAULT,
+        new EtcdConfig.Storage(directory.data(), null, RocksSettings.TINY),
+        new EtcdConfig.Cluster(
+            InitialCluster.parse(
+                JunitEtcdTempDirectory.MEMBER + "=" + peer, directory.root().toString()),
+            false,
+            MembershipSettings.DEFAULT),
+        new EtcdConfig.Clients(
+            List.of(client),
+            List.of(client),
+            usesTls ? directory.serverCertificates() : null,
+            EtcdConfig.HttpSettings.DEFAULT),
+        new EtcdConfig.Peers(peer, directory.serverCertificates(), EtcdConfig.PeerSanCheck.DEFAULT),
         new RaftSettings(
             raft.heartbeat(),
             raft.election(),
@@ -121,12 +117,8 @@ final class EmbeddedMember implements AutoCloseable {
             raft.maxEntryBytes(),
             raft.flushEntries(),
             raft.retainedEntries()),
-        RocksSettings.TINY,
-        ProposerLimits.DEFAULT,
-        WatchLimits.DEFAULT,
-        AuthSettings.DEFAULT,
-        CorruptionCheck.Settings.NONE,
-        false,
-        EtcdConfig.HttpSettings.DEFAULT);
+        EtcdConfig.Limits.DEFAULT,
+        EtcdConfig.Services.DEFAULT,
+        CorruptionCheck.Settings.NONE);
   }
 }

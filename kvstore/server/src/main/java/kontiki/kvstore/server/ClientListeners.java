@@ -51,15 +51,15 @@ final class ClientListeners {
             .withGrpcMessageBytes(config.limits().messageBytes())
             .withStreamsPerConnection(config.limits().maxStreams())
             .withDrain(DRAIN_TIMEOUT);
-    EtcdConfig.Certificates certificates = config.client();
+    EtcdConfig.Certificates certificates = config.clients().tls();
     TlsServer.ClientAuth clientAuth =
         certificates == null || certificates.trust() == null
             ? TlsServer.ClientAuth.NONE
             : TlsServer.ClientAuth.REQUIRED;
-    List<String> http = config.http().urls();
-    List<String> metrics = config.http().metricsUrls();
+    List<String> http = config.clients().http().urls();
+    List<String> metrics = config.clients().http().metricsUrls();
     try {
-      TlsServer.Builder main = builder("--listen-client-urls", config.listenClient(), identity);
+      TlsServer.Builder main = builder("--listen-client-urls", config.clients().listen(), identity);
       main.grpc(services).neverBlocks(neverBlocks).trace(new GrpcCallMemory(memory));
       listeners.add(http.isEmpty() ? main.http(httpHandler) : main, clientAuth, limits);
       if (!http.isEmpty()) {

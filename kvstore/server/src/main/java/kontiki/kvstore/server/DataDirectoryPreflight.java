@@ -28,14 +28,14 @@ final class DataDirectoryPreflight {
    *     migrated
    */
   static void checkAndMigrate(EtcdConfig config) throws IOException {
-    Path root = config.dataDirectory();
+    Path root = config.storage().dataDirectory();
     if (!Files.exists(root)) {
       return;
     }
     requireDataDirectory(root);
     DataDirectory.rejectUnfinishedRestore(root);
     new MemberRelease(root).record().requireReadable(root);
-    Path wal = EtcdDataMigration.walDirectory(root, config.walDirectory());
+    Path wal = EtcdDataMigration.walDirectory(root, config.storage().walDirectory());
     if (!EtcdDataMigration.isNeeded(root, wal)) {
       return;
     }
@@ -45,9 +45,10 @@ final class DataDirectoryPreflight {
                 root,
                 wal,
                 new EtcdDataMigration.Settings(
-                    new PasswordHasher(config.auth().bcryptCost()), config.minLeaseTtlSeconds()))
+                    new PasswordHasher(config.services().auth().bcryptCost()),
+                    config.minLeaseTtlSeconds()))
             .run(
-                config.membership().forceNewCluster()
+                config.cluster().membership().forceNewCluster()
                     || ForcedClusterRecovery.isPending(root.resolve(MEMBER)));
       }
     }

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import kontiki.base.cli.SkipSettingFlag;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.membership.MemberBootstrap;
-import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.pki.transport.SystemdNotifier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -199,7 +198,7 @@ public final class EtcdCommand implements Callable<Integer> {
             });
     Thread shutdownHook = Thread.ofPlatform().name("shutdown").unstarted(server::closeBeforeExit);
     Runtime.getRuntime().addShutdownHook(shutdownHook);
-    UpgradeSnapshot.standaloneFiles(config.dataDirectory())
+    UpgradeSnapshot.standaloneFiles(config.storage().dataDirectory())
         .expireInBackground(
             InstantSource.system(), error -> LOG.warn("cannot delete an expired snapshot", error));
     boolean ready = false;
@@ -275,26 +274,24 @@ public final class EtcdCommand implements Callable<Integer> {
     Set<String> gates = features.enabled();
     return new EtcdConfig(
         member.name,
-        directory,
-        walDirectory.isEmpty() ? null : Path.of(walDirectory).toAbsolutePath().normalize(),
-        cluster,
-        initialClusterState.equals("existing"),
-        membership.settings(),
-        clientUrls,
-        peerUrl,
-        advertised,
-        clientTls,
-        peerTls,
-        peerSanCheck(),
-        limits.limits(),
+        new EtcdConfig.Storage(
+            directory,
+            walDirectory.isEmpty() ? null : Path.of(walDirectory).toAbsolutePath().normalize(),
+            RocksSettings.DEFAULT),
+        new EtcdConfig.Cluster(
+            cluster, initialClusterState.equals("existing"), membership.settings()),
+        new EtcdConfig.Clients(
+            clientUrls,
+            advertised,
+            clientTls,
+            new EtcdConfig.HttpSettings(
+                listenHttp.values(), listenMetrics.values(), http.policy())),
+        new EtcdConfig.Peers(peerUrl, peerTls, peerSanCheck()),
         raft.settings(members, limits.maxRequestBytes()),
-        RocksSettings.DEFAULT,
-        ProposerLimits.DEFAULT,
-        limits.watch(),
-        auth.settings(),
-        corruption.settings(gates),
-        gates.contains(FeatureGateOptions.LEASE_CHECKPOINT),
-        new EtcdConfig.HttpSettings(listenHttp.values(), listenMetrics.values(), http.policy()));
+        limits.limits(),
+        new EtcdConfig.Services(
+            limits.watch(), auth.settings(), gates.contains(FeatureGateOptions.LEASE_CHECKPOINT)),
+        corruption.settings(gates));
   }
 
   private EtcdConfig.PeerSanCheck peerSanCheck() {

@@ -10,48 +10,65 @@ import kontiki.kvstore.server.front.HttpAccessPolicy;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
-import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.Admission;
 import kontiki.pki.transport.TlsParameters;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The complete configuration of one member.
- *
- * @param walDirectory the absolute path for the raft log, or null to keep it in the data directory
- * @param existing whether a member without data joins a running cluster
- * @param membership how to handle membership changes
- * @param listenClient one or more URLs
- * @param listenPeer one or more comma-separated URLs
- * @param advertiseClient the client URLs published in the member list
- * @param client null if no client URL uses TLS
- * @param peerSans what to do with a peer whose address is not in its certificate
- * @param leaseCheckpoints whether the leader records the remaining TTLs of leases
- * @param http the additional URLs and the access rules for HTTP requests
- */
+/** The complete configuration of one member. */
 public record EtcdConfig(
     String name,
-    Path dataDirectory,
-    @Nullable Path walDirectory,
-    InitialCluster cluster,
-    boolean existing,
-    MembershipSettings membership,
-    List<String> listenClient,
-    String listenPeer,
-    List<String> advertiseClient,
-    @Nullable Certificates client,
-    Certificates peer,
-    PeerSanCheck peerSans,
-    Limits limits,
+    Storage storage,
+    Cluster cluster,
+    Clients clients,
+    Peers peers,
     RaftSettings raft,
-    RocksSettings rocks,
-    ProposerLimits proposer,
-    WatchLimits watch,
-    AuthSettings auth,
-    CorruptionCheck.Settings corruption,
-    boolean leaseCheckpoints,
-    HttpSettings http) {
+    Limits limits,
+    Services services,
+    CorruptionCheck.Settings corruption) {
+
+  /**
+   * Where and how the member stores its data.
+   *
+   * @param walDirectory the absolute path for the raft log, or null to keep it in the data
+   *     directory
+   */
+  public record Storage(Path dataDirectory, @Nullable Path walDirectory, RocksSettings rocks) {}
+
+  /**
+   * How the member finds its cluster, and handles membership changes.
+   *
+   * @param existing whether a member without data joins a running cluster
+   */
+  public record Cluster(InitialCluster initial, boolean existing, MembershipSettings membership) {}
+
+  /**
+   * How clients reach the member.
+   *
+   * @param listen one or more URLs
+   * @param advertise the URLs published in the member list
+   * @param tls null if no client URL uses TLS
+   */
+  public record Clients(
+      List<String> listen, List<String> advertise, @Nullable Certificates tls, HttpSettings http) {}
+
+  /**
+   * How other members reach the member.
+   *
+   * @param listen one or more comma-separated URLs
+   * @param sanCheck what to do with a peer whose address is not in its certificate
+   */
+  public record Peers(String listen, Certificates tls, PeerSanCheck sanCheck) {}
+
+  /**
+   * The settings of watches, authentication and leases.
+   *
+   * @param leaseCheckpoints whether the leader records the remaining TTLs of leases
+   */
+  public record Services(WatchLimits watch, AuthSettings auth, boolean leaseCheckpoints) {
+    public static final Services DEFAULT =
+        new Services(WatchLimits.DEFAULT, AuthSettings.DEFAULT, false);
+  }
 
   /** The values of --peer-skip-client-san-verification. */
   public enum PeerSanCheck {

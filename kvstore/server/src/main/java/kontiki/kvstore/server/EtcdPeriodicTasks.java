@@ -119,7 +119,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
       try {
         leaderMonitor.tick();
         membership.tick();
-        if (config.membership().promoteLearners()) {
+        if (config.cluster().membership().promoteLearners()) {
           promotion.tick();
         }
         disk.tick(ticks);

@@ -57,6 +57,7 @@ import kontiki.kvstore.server.metrics.GrpcServerMetrics;
 import kontiki.kvstore.server.metrics.MemberMetricsExporter;
 import kontiki.kvstore.server.metrics.PeerProber;
 import kontiki.kvstore.server.metrics.StoreMetrics;
+import kontiki.kvstore.server.peer.PeerEndpoint;
 import kontiki.kvstore.server.raft.BootstrapPeerClient;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
@@ -116,25 +117,27 @@ public final class EtcdServer implements AutoCloseable {
       throws IOException {
     this.config = config;
     TlsIdentity clientIdentity = MemberCertificates.forClients(config, clock);
-    TlsIdentity peerIdentity = MemberCertificates.forPeers(config.peer(), clock);
+    TlsIdentity peerIdentity = MemberCertificates.forPeers(config.peers().tls(), clock);
     TlsIdentity outgoingIdentity =
-        MemberCertificates.forOutgoing(config.peer(), peerIdentity, clock);
+        MemberCertificates.forOutgoing(config.peers().tls(), peerIdentity, clock);
     DataDirectoryPreflight.checkAndMigrate(config);
-    Path memberDirectory = config.dataDirectory().resolve("member");
+    Path memberDirectory = config.storage().dataDirectory().resolve("member");
     boolean isRestart = Files.exists(memberDirectory);
     MemberBootstrap bootstrap =
         new MemberBootstrap(
             new BootstrapPeerClient(outgoingIdentity, config.raft()),
             memberDirectory,
-            config.cluster().identity(config.name()));
-    var forceFlag = new ForceNewClusterFlag(memberDirectory, config.membership().forceNewCluster());
+            config.cluster().initial().identity(config.name()));
+    var forceFlag =
+        new ForceNewClusterFlag(memberDirectory, config.cluster().membership().forceNewCluster());
     boolean force = forceFlag.requiresRecovery();
-    MemberIdentity known = bootstrap.identify(config.existing(), force);
+    MemberIdentity known = bootstrap.identify(config.cluster().existing(), force);
     this.self = known.self();
-    TokenProvider tokens = TokenProvider.of(config.auth(), clock, System::nanoTime);
+    TokenProvider tokens = TokenProvider.of(config.services().auth(), clock, System::nanoTime);
     this.directory =
-        DataDirectory.open(config.dataDirectory(), config.name(), known.clusterId(), self.getID());
-    directory.prepareLog(config.walDirectory());
+        DataDirectory.open(
+            config.storage().dataDirectory(), config.name(), known.clusterId(), self.getID());
+    directory.prepareLog(config.storage().walDirectory());
     directory.prepareUpgrade(new UpgradeSnapshot(config, known, clock));
     bootstrap.persist(known);
     this.identity = force ? forceNewCluster(known) : known;
@@ -150,7 +153,7 @@ public final class EtcdServer implements AutoCloseable {
     ClientMemory memory = ClientMemory.forHeap(limits.maxRangeBytes());
     var dispatcher = new ApplyEventDispatcher(meters, new LeaseMemory(memory), onFault);
     List<SocketAddress> peerPorts =
-        EndpointUrl.parseAll("--listen-peer-urls", config.listenPeer()).stream()
+        EndpointUrl.parseAll("--listen-peer-urls", config.peers().listen()).stream()
             .map(EndpointUrl::socketAddress)
             .toList();
     this.node =
@@ -160,23 +163,25 @@ public final class EtcdServer implements AutoCloseable {
                 identity.raftGroup(),
                 identity.joined(),
                 directory.member(),
-                peerPorts,
-                config.raft(),
-                config.rocks(),
-                config.proposer(),
-                peerIdentity,
+                new PeerEndpoint(
+                    peerPorts, peerIdentity, MemberCertificates.addressVerifier(config, directory)),
                 outgoingIdentity,
-                MemberCertificates.addressVerifier(config, directory),
+                config.raft(),
+                config.storage().rocks(),
                 background,
                 clock),
             dispatcher,
             message -> handlePeerMessage(message, dispatcher));
     this.membership =
         new MembershipReconciler(
-            node, identity, config.raft().election(), config.membership(), dispatcher::fault);
+            node,
+            identity,
+            config.raft().election(),
+            config.cluster().membership(),
+            dispatcher::fault);
     this.corruption = new CorruptionCheck(node, membership, config.corruption(), System::nanoTime);
     dispatcher.setFaultExplainer(membership::diagnose);
-    this.hub = new WatchHub(config.watch(), ids, node::store, TaskScheduler.system());
+    this.hub = new WatchHub(config.services().watch(), ids, node::store, TaskScheduler.system());
     this.compaction =
         new CompactionWorker(
             node::store, config.limits().compactionRecords(), config.limits().compactionPause());
@@ -193,7 +198,7 @@ public final class EtcdServer implements AutoCloseable {
             TaskScheduler.system(),
             this::expireLease,
             node.proposer()::proposeAsLeader,
-            config.leaseCheckpoints());
+            config.services().leaseCheckpoints());
     this.rewriter =
         new StorageRewriter(
             node::store, directory.member().toFile()::getUsableSpace, TaskScheduler.system());
@@ -246,7 +251,10 @@ public final class EtcdServer implements AutoCloseable {
                 compaction,
                 quota),
             new AuthService(
-                node, authInterceptor, tokens, new PasswordHasher(config.auth().bcryptCost())),
+                node,
+                authInterceptor,
+                tokens,
+                new PasswordHasher(config.services().auth().bcryptCost())),
             ConcurrencyServices.of(kv, leases, hub),
             new HealthService());
     // Base64 is a third larger than the bytes it encodes.
@@ -261,7 +269,11 @@ public final class EtcdServer implements AutoCloseable {
             config,
             clientIdentity,
             new ClientHttpHandler(
-                node, membership::isLearner, metrics(rpcs), gateway, config.http().access()),
+                node,
+                membership::isLearner,
+                metrics(rpcs),
+                gateway,
+                config.clients().http().access()),
             services,
             kv::neverBlocks,
             memory);
@@ -309,7 +321,7 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Returns the client URLs to advertise, with port 0 replaced by the bound port. */
   private List<String> advertisedClientUrls() {
-    return config.advertiseClient().stream()
+    return config.clients().advertise().stream()
         .map(url ->
             url.startsWith("http") && url.endsWith(":0")
                 ? url.replaceFirst("0$", "" + clientAddresses().getFirst().getPort())
@@ -392,7 +404,7 @@ public final class EtcdServer implements AutoCloseable {
 
   private MemberIdentity forceNewCluster(MemberIdentity known) throws IOException {
     try {
-      return new ForcedClusterRecovery(directory.member(), known, config.rocks()).run();
+      return new ForcedClusterRecovery(directory.member(), known, config.storage().rocks()).run();
     } catch (IOException | RuntimeException e) {
       directory.close();
       EtcdMemberStartException damage = CorruptionErrors.find(e);
@@ -416,7 +428,7 @@ public final class EtcdServer implements AutoCloseable {
       if (damage != null) {
         throw damage;
       }
-      throw PeerListenErrors.explain(config.listenPeer(), e);
+      throw PeerListenErrors.explain(config.peers().listen(), e);
     }
     hub.start();
     lessor.start();

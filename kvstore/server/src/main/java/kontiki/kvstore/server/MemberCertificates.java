@@ -30,13 +30,13 @@ final class MemberCertificates {
   /** Returns the identity for client connections, or null if none uses TLS. */
   static @Nullable TlsIdentity forClients(EtcdConfig config, InstantSource clock)
       throws IOException {
-    EtcdConfig.Certificates files = config.client();
+    EtcdConfig.Certificates files = config.clients().tls();
     if (files == null) {
       return null;
     }
     if (files.isSelfSigned()) {
       List<String> hosts =
-          Stream.concat(config.listenClient().stream(), config.advertiseClient().stream())
+          Stream.concat(config.clients().listen().stream(), config.clients().advertise().stream())
               .map(url -> EndpointUrl.parse("--listen-client-urls", url))
               .map(url -> url.isUnixSocket() ? "localhost" : url.host())
               .distinct()
@@ -94,12 +94,12 @@ final class MemberCertificates {
   static PeerAddressVerifier addressVerifier(EtcdConfig config, DataDirectory directory)
       throws IOException {
     Mode mode =
-        switch (config.peerSans()) {
+        switch (config.peers().sanCheck()) {
           case SKIP -> Mode.SKIP;
           case ENFORCE -> Mode.REJECT;
           case DEFAULT -> directory.verifiesPeerSans() ? Mode.REJECT : Mode.WARN;
         };
-    return new PeerAddressVerifier(config.peer().trust() == null ? Mode.SKIP : mode);
+    return new PeerAddressVerifier(config.peers().tls().trust() == null ? Mode.SKIP : mode);
   }
 
   /** A TLS 1.2 suite works only with a server key of the type in its name. */

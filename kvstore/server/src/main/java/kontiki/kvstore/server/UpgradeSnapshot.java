@@ -50,7 +50,7 @@ public final class UpgradeSnapshot {
     this.config = config;
     this.identity = identity;
     this.clock = clock;
-    this.member = config.dataDirectory().resolve("member");
+    this.member = config.storage().dataDirectory().resolve("member");
   }
 
   /** Returns the snapshots of a member that is not part of a Kubernetes cluster. */
@@ -64,7 +64,7 @@ public final class UpgradeSnapshot {
    * @throws EtcdMemberStartException if the snapshot is needed and cannot be taken
    */
   void takeIfNeeded() throws IOException {
-    MemberRelease release = new MemberRelease(config.dataDirectory());
+    MemberRelease release = new MemberRelease(config.storage().dataDirectory());
     if (release.needsSnapshot() && MemberDbDirectories.exist(member)) {
       LOG.info("taking a snapshot before {} first opens the data", Release.current());
       try (StoppedMemberCopy copy = new StoppedMemberCopy(member)) {
@@ -90,12 +90,13 @@ public final class UpgradeSnapshot {
 
   private Path save(StoppedMemberCopy copy) throws IOException, InterruptedException {
     for (ClusterKeeper keeper : ServiceLoader.load(ClusterKeeper.class)) {
-      Optional<Path> saved = keeper.save(config.dataDirectory(), file -> write(copy, file));
+      Optional<Path> saved =
+          keeper.save(config.storage().dataDirectory(), file -> write(copy, file));
       if (saved.isPresent()) {
         return saved.get();
       }
     }
-    return standaloneFiles(config.dataDirectory())
+    return standaloneFiles(config.storage().dataDirectory())
         .ensure(
             Release.current(),
             clock.instant(),
@@ -111,7 +112,7 @@ public final class UpgradeSnapshot {
     long group = RaftGroupIds.read(member, identity.clusterId()).current();
     Path log = RaftGroupIds.storageDirectory(member, group).resolve("current");
     HeaderIds ids = new HeaderIds(identity.clusterId(), identity.self().getID());
-    try (MvccStore store = copy.open(log, config.rocks(), ids);
+    try (MvccStore store = copy.open(log, config.storage().rocks(), ids);
         StoreView view = store.view()) {
       try {
         ClientSnapshotFileCreator.save(
@@ -123,7 +124,7 @@ public final class UpgradeSnapshot {
         throw new IOException(
             "the disk of %s is too full for a snapshot of about %s"
                 .formatted(
-                    config.dataDirectory(),
+                    config.storage().dataDirectory(),
                     Units.formatSize(ClientSnapshotFileCreator.dataBytes(view))),
             noSpace);
       }

@@ -75,10 +75,10 @@ class AuthSnapshotTest {
     EtcdConfig config = cluster.config(1);
     try (DataDirectory data =
         DataDirectory.open(
-            config.dataDirectory(),
+            config.storage().dataDirectory(),
             config.name(),
-            config.cluster().clusterId(),
-            config.cluster().member(config.name()).getID())) {
+            config.cluster().initial().clusterId(),
+            config.cluster().initial().member(config.name()).getID())) {
       assertThat(
               SnapshotRestorer.run(
                       file, data.member().resolve("db"), new SnapshotRestorer.Options(0, true))

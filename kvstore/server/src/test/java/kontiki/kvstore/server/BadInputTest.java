@@ -45,7 +45,7 @@ class BadInputTest {
   @Test
   void reportsWrongOrExpiredCertificate() throws IOException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
-      EtcdConfig.Certificates good = cluster.config(1).client();
+      EtcdConfig.Certificates good = cluster.config(1).clients().tls();
       InstantSource later = InstantSource.offset(InstantSource.system(), Duration.ofDays(40_000));
       assertThatThrownBy(() -> MemberCertificates.load("client", good, later))
           .isInstanceOf(EtcdMemberStartException.class)
@@ -71,7 +71,7 @@ class BadInputTest {
   @Test
   void reportsPortInUseAndReleasesDirectory() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
-      int port = EndpointUrl.parse("peer", cluster.config(1).listenPeer()).port();
+      int port = EndpointUrl.parse("peer", cluster.config(1).peers().listen()).port();
       try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         assertThat(taken.isBound()).isTrue();
         assertThatThrownBy(() -> cluster.start(1))

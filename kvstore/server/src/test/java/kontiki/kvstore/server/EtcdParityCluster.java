@@ -45,7 +45,7 @@ final class EtcdParityCluster implements ParityCluster {
   }
 
   private List<String> command(Path directory, int member) {
-    EtcdConfig.Certificates files = certificates.config(member).client();
+    EtcdConfig.Certificates files = certificates.config(member).clients().tls();
     String peers =
         IntStream.rangeClosed(1, size())
             .mapToObj(m -> "m" + m + "=" + peerUrl(m))

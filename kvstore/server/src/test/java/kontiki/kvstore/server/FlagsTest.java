@@ -146,7 +146,7 @@ class FlagsTest {
             client-transport-security: {cert-file: c, key-file: k, trusted-ca-file: ca}
             peer-transport-security: {cert-file: c, key-file: k, trusted-ca-file: ca}
             """);
-    assertThat(config.leaseCheckpoints()).isTrue();
+    assertThat(config.services().leaseCheckpoints()).isTrue();
     assertThat(config.corruption())
         .isEqualTo(new CorruptionCheck.Settings(true, Duration.ofHours(4), Duration.ofMinutes(1)));
     assertThat(
@@ -180,7 +180,7 @@ class FlagsTest {
 
   @Test
   void configFileSetsMembershipOptions() throws IOException {
-    assertThat(config("force-new-cluster: true\nmax-learners: 3\n").membership())
+    assertThat(config("force-new-cluster: true\nmax-learners: 3\n").cluster().membership())
         .isEqualTo(new MembershipSettings(3, false, true, Duration.ofSeconds(5), true));
     assertThatThrownBy(() -> config("max-learners: -1\n"))
         .hasMessage("--max-learners must not be negative");
@@ -219,17 +219,17 @@ class FlagsTest {
             "ignored",
             "--max-txn-ops=5");
     assertThat(config.name()).isEqualTo("m7");
-    assertThat(config.dataDirectory()).isEqualTo(Path.of("/var/lib/m7"));
-    assertThat(config.listenClient()).hasSize(2);
-    assertThat(config.cluster().members()).containsOnlyKeys("m7", "m8");
+    assertThat(config.storage().dataDirectory()).isEqualTo(Path.of("/var/lib/m7"));
+    assertThat(config.clients().listen()).hasSize(2);
+    assertThat(config.cluster().initial().members()).containsOnlyKeys("m7", "m8");
     assertThat(config.raft().election()).isEqualTo(Duration.ofSeconds(2));
     assertThat(config.limits().quotaBytes()).isEqualTo(123);
     assertThat(config.limits().maxTxnOps()).isEqualTo(128);
-    assertThat(config.watch().progressInterval()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(config.services().watch().progressInterval()).isEqualTo(Duration.ofSeconds(5));
     assertThat(config.corruption().interval()).isEqualTo(Duration.ofHours(4));
     assertThat(config.limits().retention()).isEqualTo(new CompactionRetention.Revisions(1000));
-    assertThat(config.peer().chain()).isEqualTo(Path.of("p.crt"));
-    assertThat(Objects.requireNonNull(config.client()).trust()).isEqualTo(Path.of("ca.crt"));
+    assertThat(config.peers().tls().chain()).isEqualTo(Path.of("p.crt"));
+    assertThat(Objects.requireNonNull(config.clients().tls()).trust()).isEqualTo(Path.of("ca.crt"));
   }
 
   @Test
@@ -257,7 +257,8 @@ class FlagsTest {
         .hasMessageEndingWith("--skip-setting=client-cert-auth,tls-min-version");
     assertThat(
             config("tls-min-version: TLS1.3", "--tls-min-version=TLS1.3")
-                .peer()
+                .peers()
+                .tls()
                 .parameters()
                 .protocols())
         .containsExactly("TLSv1.3");
@@ -320,14 +321,14 @@ class FlagsTest {
               {cert-file: c, key-file: k, trusted-ca-file: ca, allowed-cn: [ann], ca-file: ''}
             peer-transport-security: {cert-file: '', key-file: '', allowed-cn: null}
             """);
-    assertThat(config.dataDirectory()).isEqualTo(Path.of("default.etcd"));
-    assertThat(config.walDirectory()).isEqualTo(Path.of("/fast/disk"));
+    assertThat(config.storage().dataDirectory()).isEqualTo(Path.of("default.etcd"));
+    assertThat(config.storage().walDirectory()).isEqualTo(Path.of("/fast/disk"));
     assertThat(config.limits().quotaBytes()).isEqualTo(8L << 30);
     assertThat(config.raft().retainedEntries()).isEqualTo(77);
-    assertThat(config.client().admission().commonNames()).containsExactly("ann");
-    assertThat(config.client().parameters().cipherSuites())
+    assertThat(config.clients().tls().admission().commonNames()).containsExactly("ann");
+    assertThat(config.clients().tls().parameters().cipherSuites())
         .containsExactly("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
-    assertThat(config.peer().isSelfSigned()).isTrue();
+    assertThat(config.peers().tls().isSelfSigned()).isTrue();
   }
 
   @Test
@@ -343,12 +344,13 @@ class FlagsTest {
                   + " --initial-cluster=m1=http://etcd_1:2380");
       EtcdConfig defaults = cluster.config("--auto-tls");
       assertThat(config.name()).isEqualTo("m1");
-      assertThat(config.client().isSelfSigned()).isTrue();
+      assertThat(config.clients().tls().isSelfSigned()).isTrue();
       assertThat(config.limits().quotaBytes()).isEqualTo(-1);
       assertThat(config.raft().flushEntries()).isEqualTo(defaults.raft().flushEntries());
-      assertThat(config.auth()).isEqualTo(defaults.auth());
-      assertThat(config.watch().progressInterval()).isEqualTo(defaults.watch().progressInterval());
-      assertThat(config.cluster().identity("m1").raftGroup().getFirst().address())
+      assertThat(config.services().auth()).isEqualTo(defaults.services().auth());
+      assertThat(config.services().watch().progressInterval())
+          .isEqualTo(defaults.services().watch().progressInterval());
+      assertThat(config.cluster().initial().identity("m1").raftGroup().getFirst().address())
           .isEqualTo("etcd_1:2380");
     }
   }
@@ -395,14 +397,14 @@ class FlagsTest {
                 "--feature-gates=InitialCorruptCheck=true",
                 "--feature-gates=")
             .config();
-    assertThat(config.dataDirectory()).isEqualTo(Path.of(""));
-    assertThat(config.cluster())
+    assertThat(config.storage().dataDirectory()).isEqualTo(Path.of(""));
+    assertThat(config.cluster().initial())
         .isEqualTo(InitialCluster.parse("default=http://localhost:2380", ""));
-    assertThat(config.advertiseClient()).isEmpty();
+    assertThat(config.clients().advertise()).isEmpty();
     assertThat(config.corruption()).isEqualTo(features("InitialCorruptCheck=true"));
-    assertThat(config("strict-reconfig-check: ''").membership())
-        .isEqualTo(config("strict-reconfig-check: true").membership());
-    assertThat(config("data-dir: ''").dataDirectory()).isEqualTo(Path.of(""));
+    assertThat(config("strict-reconfig-check: ''").cluster().membership())
+        .isEqualTo(config("strict-reconfig-check: true").cluster().membership());
+    assertThat(config("data-dir: ''").storage().dataDirectory()).isEqualTo(Path.of(""));
     Map<String, String> environment = Map.of("ETCD_DATA_DIR", "", "ETCD_INITIAL_CLUSTER_TOKEN", "");
     assertThat(GoFlagSyntax.normalize(environment)).isEqualTo(environment);
   }
@@ -420,18 +422,19 @@ class FlagsTest {
         parse(defaults, "--data-dir=", "--auto-tls=", "--max-txn-ops=", "--listen-metrics-urls=")
             .config();
     assertThat(config.name()).isEqualTo("m1");
-    assertThat(config.dataDirectory()).isEqualTo(Path.of(""));
-    assertThat(config.client()).isNull();
+    assertThat(config.storage().dataDirectory()).isEqualTo(Path.of(""));
+    assertThat(config.clients().tls()).isNull();
     assertThat(config.limits().maxTxnOps()).isEqualTo(128);
-    assertThat(config.http().metricsUrls()).isEmpty();
+    assertThat(config.clients().http().metricsUrls()).isEmpty();
   }
 
   @Test
   void corsWildcardAllowsNoOrigin() throws IOException {
     try (FlagCluster cluster = new FlagCluster(directory)) {
-      assertThat(cluster.config("--cors=*").http().access()).isEqualTo(HttpAccessPolicy.DEFAULT);
+      assertThat(cluster.config("--cors=*").clients().http().access())
+          .isEqualTo(HttpAccessPolicy.DEFAULT);
       assertThat(cluster.warnings()).singleElement().asString().contains("list the origins");
-      assertThat(cluster.config("--cors=*,https://app.test").http().access().origins())
+      assertThat(cluster.config("--cors=*,https://app.test").clients().http().access().origins())
           .containsExactly("https://app.test");
     }
   }

@@ -65,7 +65,8 @@ class MemberDiscoveryTest {
                   member(1, "https://127.0.0.1:$4")
                       + SRV
                       + "--discovery-srv-name events --peer-auto-tls")
-              .cluster();
+              .cluster()
+              .initial();
       assertThat(found.members()).hasSize(2);
       assertThat(found.member("m1").getPeerURLsList())
           .containsExactly(cluster.expand("https://127.0.0.1:$4"));
@@ -78,7 +79,8 @@ class MemberDiscoveryTest {
       dns.set(
           "_etcd-server._tcp.cluster.test",
           IntStream.range(0, 30).mapToObj(i -> cluster.port(4) + i).toArray(Integer[]::new));
-      assertThat(cluster.config(FIRST + "--discovery-srv cluster").cluster().members()).hasSize(30);
+      assertThat(cluster.config(FIRST + "--discovery-srv cluster").cluster().initial().members())
+          .hasSize(30);
     }
     assertThat(SrvResolver.of("# comment\nnameserver 127.0.0.9\nsearch a.test. b.test\n"))
         .isEqualTo(

@@ -51,7 +51,7 @@ final class RealEtcd implements AutoCloseable {
       throws IOException, InterruptedException {
     List<Integer> ports = TestPortAllocator.take(2);
     String client = "https://127.0.0.1:" + ports.get(0);
-    EtcdConfig.Certificates files = cluster.config(1).client();
+    EtcdConfig.Certificates files = cluster.config(1).clients().tls();
     return start(
         directory,
         client,

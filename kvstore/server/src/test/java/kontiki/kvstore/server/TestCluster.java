@@ -25,7 +25,6 @@ import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
-import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
@@ -301,26 +300,21 @@ public final class TestCluster implements AutoCloseable {
     String name = "m" + member;
     return new EtcdConfig(
         name,
-        root.resolve(name),
-        null,
-        InitialCluster.parse(initialCluster, "test"),
-        existing,
-        membership,
-        List.of(client),
-        peerUrl(member),
-        List.of(client),
-        certificates(CertificateSet.STORE_CLIENT, name),
-        certificates(CertificateSet.STORE_PEER, name),
-        EtcdConfig.PeerSanCheck.DEFAULT,
-        limits,
+        new EtcdConfig.Storage(root.resolve(name), null, RocksSettings.TINY),
+        new EtcdConfig.Cluster(InitialCluster.parse(initialCluster, "test"), existing, membership),
+        new EtcdConfig.Clients(
+            List.of(client),
+            List.of(client),
+            certificates(CertificateSet.STORE_CLIENT, name),
+            EtcdConfig.HttpSettings.DEFAULT),
+        new EtcdConfig.Peers(
+            peerUrl(member),
+            certificates(CertificateSet.STORE_PEER, name),
+            EtcdConfig.PeerSanCheck.DEFAULT),
         settings,
-        RocksSettings.TINY,
-        ProposerLimits.DEFAULT,
-        watch,
-        auth,
-        corruption,
-        false,
-        EtcdConfig.HttpSettings.DEFAULT);
+        limits,
+        new EtcdConfig.Services(watch, auth, false),
+        corruption);
   }
 
   String initialCluster() {

@@ -106,13 +106,14 @@ class TransportFlagsTest {
   @Test
   void withoutCaFilePeersAreVerifiedAgainstSystemCas() {
     Path system = directory.resolve("system-ca.crt");
-    EtcdConfig.Certificates open = cluster.config(FIRST + PEER_CERT).peer();
+    EtcdConfig.Certificates open = cluster.config(FIRST + PEER_CERT).peers().tls();
     assertThat(open.trust()).isNull();
     assertThat(open.outgoing().trust()).isEqualTo(system);
     assertThat(
             cluster
                 .config(FIRST + PEER_CERT + "--peer-client-cert-auth --peer-cert-allowed-cn m1")
-                .peer()
+                .peers()
+                .tls()
                 .trust())
         .isEqualTo(system);
     assertThat(cluster.warnings())
@@ -192,9 +193,14 @@ class TransportFlagsTest {
         "--peer-trusted-ca-file is empty");
     assertRefused(peers, "any public CA");
     assertRefused(peers + "--peer-crl-file crl", "any public CA");
-    assertThat(cluster.config(TLS_CLIENTS + CLIENT_CERT + "--trusted-ca-file=").client().trust())
+    assertThat(
+            cluster
+                .config(TLS_CLIENTS + CLIENT_CERT + "--trusted-ca-file=")
+                .clients()
+                .tls()
+                .trust())
         .isNull();
-    assertThat(cluster.config(FIRST + PEER_CERT + "--peer-trusted-ca-file=").peer().trust())
+    assertThat(cluster.config(FIRST + PEER_CERT + "--peer-trusted-ca-file=").peers().tls().trust())
         .isNull();
   }
 
@@ -279,7 +285,7 @@ class TransportFlagsTest {
 
   private X509Certificate outgoingCertificate(String flags, InstantSource clock)
       throws IOException {
-    EtcdConfig.Certificates files = cluster.config(flags).peer();
+    EtcdConfig.Certificates files = cluster.config(flags).peers().tls();
     TlsIdentity listener = MemberCertificates.forPeers(files, InstantSource.system());
     return MemberCertificates.forOutgoing(files, listener, clock).certificateChain().getFirst();
   }
@@ -291,7 +297,13 @@ class TransportFlagsTest {
     MemberCertificates.forClients(
         cluster.config(flags + "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"), now);
     assertThat(cluster.warnings()).isEmpty();
-    assertThat(cluster.config(flags + "TLS_AES_128_GCM_SHA256").client().parameters().protocols())
+    assertThat(
+            cluster
+                .config(flags + "TLS_AES_128_GCM_SHA256")
+                .clients()
+                .tls()
+                .parameters()
+                .protocols())
         .containsExactly("TLSv1.3");
     assertLastWarning("--cipher-suites", "TLS 1.2 is disabled");
     MemberCertificates.forClients(
@@ -305,7 +317,8 @@ class TransportFlagsTest {
       assertThat(
               cluster
                   .config(member(1, url) + "--tls-min-version TLS1.3")
-                  .peer()
+                  .peers()
+                  .tls()
                   .parameters()
                   .protocols())
           .containsExactly("TLSv1.3");

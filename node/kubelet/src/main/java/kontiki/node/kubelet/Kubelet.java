@@ -177,7 +177,8 @@ public final class Kubelet implements AutoCloseable {
         new KubeletApiObjectCache(client, serviceInformer, checkpoints, clock);
     NodeDiskDriver disks = NodeDiskDriver.open(paths.disks(), deps.mounts());
     deletedVolumes =
-        DeletedVolumeStore.open(paths.disks(), config.settings().deletedVolumeMaxAge(), clock);
+        DeletedVolumeStore.open(
+            paths.disks(), config.settings().pods().deletedVolumeMaxAge(), clock);
     nodeAdmitter = new NodePredicateAdmitHandler(config.nodeName(), client, this::admissionFailure);
     resources =
         new ResourceManagers(
@@ -205,27 +206,30 @@ public final class Kubelet implements AutoCloseable {
             config,
             new PodWorkerDependencies(
                 deps.runtime(),
-                objects,
-                CredentialProviderPlugins.after(
-                    new PullSecretCredentials(objects, podEvents),
-                    config,
-                    CredentialProviderPlugins.ServiceAccounts.of(client, objects),
-                    clock),
+                new PodWorkerDependencies.Api(
+                    objects,
+                    CredentialProviderPlugins.after(
+                        new PullSecretCredentials(objects, podEvents),
+                        config,
+                        CredentialProviderPlugins.ServiceAccounts.of(client, objects),
+                        clock),
+                    podEvents,
+                    mirrors),
+                new PodWorkerDependencies.Host(
+                    machineInfo,
+                    deps.cgroups(),
+                    deps.mounts(),
+                    KubeletResolvConfReader.of(config.settings().pods().resolvConf())),
                 logs,
-                deps.cgroups(),
-                deps.mounts(),
                 drivers.volumes(),
                 resources.allocators,
-                KubeletResolvConfReader.of(config.settings().resolvConf()),
-                podEvents,
-                mirrors,
                 nodeAdmitter,
-                machineInfo,
                 tracer,
                 clock));
     staticPods =
         config
             .settings()
+            .pods()
             .staticPods()
             .map(manifestPath -> new StaticPodSource(manifestPath, config.nodeName(), pods));
     podWatcher =
@@ -238,19 +242,19 @@ public final class Kubelet implements AutoCloseable {
         new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
         new EvictionManager(
-            config.settings().pressure(),
+            config.settings().resources().pressure(),
             new EvictionStatsProvider(config, deps.runtime(), pods::pods, machineInfo, clock),
             new NodeResourceReclaimer(
                 pods, images, logStore, podEvents, deletedVolumes, config.rootDir()),
             clock);
-    shutdown = new NodeShutdownManager(config.settings().shutdown(), pods, clock);
+    shutdown = new NodeShutdownManager(config.settings().node().shutdown(), pods, clock);
     node =
         new NodeStatusReporter(
             config, machineInfo, deps.runtime(), client, events, this::pressureState, clock);
     lease =
         new NodeLeaseController(
             config.nodeName(),
-            config.settings().status().leaseDuration(),
+            config.settings().node().status().leaseDuration(),
             client,
             node::node,
             clock);
@@ -304,8 +308,8 @@ public final class Kubelet implements AutoCloseable {
                         paths.disks(),
                         config.rootDir(),
                         images::filesystems,
-                        config.settings().pressure().thresholds(),
-                        config.settings().deletedVolumeMaxAge())),
+                        config.settings().resources().pressure().thresholds(),
+                        config.settings().pods().deletedVolumeMaxAge())),
                 new PodFactsReader(deps.runtime(), objects, paths, stats)));
   }
 
@@ -365,7 +369,7 @@ public final class Kubelet implements AutoCloseable {
             configProblems,
             () -> providerProblems,
             () -> volumeProblems,
-            () -> KubeletResolvConfReader.problems(config.settings().resolvConf()),
+            () -> KubeletResolvConfReader.problems(config.settings().pods().resolvConf()),
             () -> FileProblemReporter.reloadFailures(deps.identity(), deps.clientIdentity()),
             () -> staticPods.map(StaticPodSource::problems).orElse(List.of()));
     repeat(

@@ -62,7 +62,8 @@ final class ResourceManagers implements AutoCloseable {
         new PodAllocators(
             new DeviceManager(devicePlugins, paths, node),
             new DraManager(draDrivers, deps.client(), paths),
-            new UserNamespaceAllocator(paths, Path.of("/etc"), config.settings().idsPerPod()),
+            new UserNamespaceAllocator(
+                paths, Path.of("/etc"), config.settings().pods().idsPerPod()),
             new TopologyManager(config, machine, deps.runtime(), devicePlugins));
   }
 

@@ -6,6 +6,8 @@ import kontiki.node.proxy.reach.ConnectionTracer;
 import kontiki.node.proxy.reach.Trace;
 import kontiki.orchestrator.cli.reach.ConnectionChecker;
 import kontiki.orchestrator.cli.reach.ConnectionReport;
+import kontiki.orchestrator.cli.reach.ConnectionReport.Result;
+import kontiki.orchestrator.cli.reach.ConnectionReport.Verdict;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.network.Protocol;
 
@@ -44,13 +46,18 @@ public final class ClusterConnectionChecker implements ConnectionChecker {
     return new ConnectionReport(
         query.from(),
         query.to(),
-        trace.result() == Trace.Result.PASSED ? "reachable" : word(trace.result()),
+        switch (trace.result()) {
+          case PASSED -> Verdict.REACHABLE;
+          case UNKNOWN -> Verdict.UNKNOWN;
+          case PARTIAL -> Verdict.PARTIAL;
+          case BLOCKED -> Verdict.BLOCKED;
+        },
         summary,
         trace.steps().stream()
             .map(step ->
                 new ConnectionReport.Step(
                     step.stage().title(),
-                    word(step.result()),
+                    result(step.result()),
                     step.message(),
                     step.fix().isEmpty() ? null : step.fix(),
                     step.objects().stream()
@@ -61,7 +68,12 @@ public final class ClusterConnectionChecker implements ConnectionChecker {
             .toList());
   }
 
-  private static String word(Trace.Result result) {
-    return result.name().toLowerCase(Locale.ROOT);
+  private static Result result(Trace.Result result) {
+    return switch (result) {
+      case PASSED -> Result.PASSED;
+      case UNKNOWN -> Result.UNKNOWN;
+      case PARTIAL -> Result.PARTIAL;
+      case BLOCKED -> Result.BLOCKED;
+    };
   }
 }

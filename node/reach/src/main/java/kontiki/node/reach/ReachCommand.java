@@ -87,9 +87,9 @@ public final class ReachCommand implements Callable<Integer> {
       spec.commandLine().getOut().println(Json.text(report));
     }
     return switch (report.verdict()) {
-      case "reachable" -> 0;
-      case "unknown" -> 4;
-      default -> 3;
+      case REACHABLE -> 0;
+      case PARTIAL, BLOCKED -> 3;
+      case UNKNOWN -> 4;
     };
   }
 
@@ -111,7 +111,7 @@ public final class ReachCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     for (ConnectionReport.Step step : report.steps()) {
       out.printf(ROW, step.result(), step.name(), step.message());
-      if (step.result().equals("partial") && !step.objects().isEmpty()) {
+      if (step.result() == ConnectionReport.Result.PARTIAL && !step.objects().isEmpty()) {
         out.printf(
             ROW,
             "",

@@ -107,8 +107,9 @@ public final class ControllerSet implements ElectedProcess.Loops {
         new ArrayList<>(
             List.of(
                 new ServiceAccountController(as.apply("service-account-controller")),
-                new RootCaPublisher(as.apply("root-ca-cert-publisher"), options.rootCa()),
-                new NodeIpamController(as.apply("node-controller"), options.podCidrs()),
+                new RootCaPublisher(
+                    as.apply("root-ca-cert-publisher"), options.credentials().rootCa()),
+                new NodeIpamController(as.apply("node-controller"), options.network().podCidrs()),
                 ReplicaSetController.ofReplicaSets(as.apply("replicaset-controller")),
                 ReplicaSetController.ofReplicationControllers(as.apply("replication-controller")),
                 new DeploymentController(as.apply("deployment-controller")),
@@ -149,35 +150,45 @@ public final class ControllerSet implements ElectedProcess.Loops {
                 migrator,
                 new BootstrapSigner(
                     as.apply("bootstrap-signer"),
-                    options.tokens().map(key -> key.cipher(SecretCipher.BOOTSTRAP_TOKENS))),
+                    options
+                        .credentials()
+                        .tokens()
+                        .map(key -> key.cipher(SecretCipher.BOOTSTRAP_TOKENS))),
                 new TokenCleaner(as.apply("token-cleaner")),
                 new LegacyTokenCleaner(
                     as.apply("legacy-service-account-token-cleaner"),
                     context.client(),
-                    options.tokenCleanUpPeriod()),
+                    options.credentials().tokenCleanUpPeriod()),
                 new CsrApprovingController(as.apply("certificate-controller")),
-                new CsrSigningController(as.apply("certificate-controller"), options.signing()),
+                new CsrSigningController(
+                    as.apply("certificate-controller"), options.credentials().signing()),
                 new CsrCleanerController(as.apply("certificate-controller")),
                 new PodCertificateRequestCleaner(as.apply("podcertificaterequestcleaner")),
                 new ServingTrustBundlePublisher(
                     as.apply("kube-apiserver-serving-clustertrustbundle-publisher"),
-                    options.rootCa()),
+                    options.credentials().rootCa()),
                 new ClusterRoleAggregationController(
                     as.apply("clusterrole-aggregation-controller")),
                 new ServiceCidrController(as.apply("service-cidrs-controller")),
                 new NamespaceController(as.apply("namespace-controller"))));
     options
+        .credentials()
         .tokens()
         .ifPresent(signer -> {
-          all.add(new ServiceAccountTokenController(context, signer, options.rootCa()));
+          all.add(
+              new ServiceAccountTokenController(context, signer, options.credentials().rootCa()));
           all.add(
               new WorkloadSigner(
                   as.apply("workload-signer"),
-                  options.clusterDomain(),
+                  options.network().clusterDomain(),
                   signer.cipher(WorkloadSigner.SECRET)));
         });
-    options.clusterDns().ifPresent(address -> all.add(new DnsServiceController(context, address)));
     options
+        .network()
+        .clusterDns()
+        .ifPresent(address -> all.add(new DnsServiceController(context, address)));
+    options
+        .network()
         .loadBalancerPool()
         .ifPresent(
             pool -> all.add(new LoadBalancerController(as.apply("service-controller"), pool)));

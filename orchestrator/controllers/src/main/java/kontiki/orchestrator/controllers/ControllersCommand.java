@@ -204,25 +204,27 @@ public final class ControllersCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ControllerOptions options =
         new ControllerOptions(
-            rootCertificates(),
-            serviceAccountKey == null
-                ? Optional.empty()
-                : Optional.of(
-                    LegacyTokenSigner.ofPem(
-                        read(serviceAccountKey, "--service-account-private-key-file"))),
-            signing.options(),
-            podCidrs.cidrSets(),
-            Optional.ofNullable(clusterDns),
-            clusterDomain,
+            new ControllerOptions.Credentials(
+                rootCertificates(),
+                serviceAccountKey == null
+                    ? Optional.empty()
+                    : Optional.of(
+                        LegacyTokenSigner.ofPem(
+                            read(serviceAccountKey, "--service-account-private-key-file"))),
+                signing.options(),
+                tokenCleanUpPeriod),
+            new ControllerOptions.Network(
+                podCidrs.cidrSets(),
+                Optional.ofNullable(clusterDns),
+                clusterDomain,
+                Optional.ofNullable(loadBalancerPool)
+                    .map(LoadBalancerAddressPool::of)
+                    .map(pool -> pool.withDefault(!externalCloudProvider))),
             Optional.ofNullable(diskClass).filter(name -> !name.isEmpty()),
-            Optional.ofNullable(loadBalancerPool)
-                .map(LoadBalancerAddressPool::of)
-                .map(pool -> pool.withDefault(!externalCloudProvider)),
             nodeGracePeriod,
             evictions,
             autoscaling,
             workers,
-            tokenCleanUpPeriod,
             terminatedPodThreshold);
     KubeConfig config = KubeConfig.load(kubeconfig);
     ComponentMetrics metrics = new ComponentMetrics();

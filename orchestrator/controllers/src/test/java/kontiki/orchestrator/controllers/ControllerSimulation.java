@@ -121,20 +121,22 @@ final class ControllerSimulation {
             ControllerApiCallBatch.SEQUENTIAL);
     ControllerOptions options =
         new ControllerOptions(
-            rootCertificates,
-            Optional.of(LegacyTokenSigner.ofPem(KEY)),
-            signing,
-            PodCidrSet.parseAll(
-                "10.244.0.0/16,fd00:10:244::/56", family -> family == IpFamily.IPV4 ? 24 : 64),
-            Optional.of("10.96.0.10"),
-            "cluster.local",
+            new ControllerOptions.Credentials(
+                rootCertificates,
+                Optional.of(LegacyTokenSigner.ofPem(KEY)),
+                signing,
+                LegacyTokenCleaner.DEFAULT_PERIOD),
+            new ControllerOptions.Network(
+                PodCidrSet.parseAll(
+                    "10.244.0.0/16,fd00:10:244::/56", family -> family == IpFamily.IPV4 ? 24 : 64),
+                Optional.of("10.96.0.10"),
+                "cluster.local",
+                loadBalancerPool),
             Optional.of("standard"),
-            loadBalancerPool,
             Duration.ofSeconds(40),
             new NodeEvictionOptions(),
             new AutoscalerOptions(),
             1,
-            LegacyTokenCleaner.DEFAULT_PERIOD,
             PodGcController.DEFAULT_THRESHOLD);
     ControllerSet set =
         new ControllerSet(

@@ -115,20 +115,19 @@ public final class EmbeddedControllers implements AutoCloseable {
   private ControllerOptions options() throws IOException {
     RequestSigner signer = new RequestSigner(files.caCertificate(), files.caKey());
     return new ControllerOptions(
-        new RootCaBundle(Files.readString(files.caCertificate())),
-        Optional.of(LegacyTokenSigner.ofPem(Files.readString(files.serviceAccountKey()))),
-        new CsrSigningOptions(
-            Map.of(CsrSigner.CLIENT, signer), CsrSigningOptions.NONE.maxDuration()),
-        List.of(),
-        Optional.empty(),
-        "cluster.local",
-        Optional.empty(),
+        new ControllerOptions.Credentials(
+            new RootCaBundle(Files.readString(files.caCertificate())),
+            Optional.of(LegacyTokenSigner.ofPem(Files.readString(files.serviceAccountKey()))),
+            new CsrSigningOptions(
+                Map.of(CsrSigner.CLIENT, signer), CsrSigningOptions.NONE.maxDuration()),
+            LegacyTokenCleaner.DEFAULT_PERIOD),
+        new ControllerOptions.Network(
+            List.of(), Optional.empty(), "cluster.local", Optional.empty()),
         Optional.empty(),
         NODE_GRACE_PERIOD,
         new NodeEvictionOptions(),
         new AutoscalerOptions(),
         WORKERS,
-        LegacyTokenCleaner.DEFAULT_PERIOD,
         PodGcController.DEFAULT_THRESHOLD);
   }
 

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -160,8 +161,8 @@ class BackupScheduleTest {
       BackupStatus status = new BackupStatus(api);
       Instant yesterday = NOON.minus(Duration.ofDays(1));
       status.schedule(NIGHTLY, yesterday);
-      status.recordResult(yesterday, "the disk was full");
-      status.recordFileResult(NIGHTLY, NOON, "");
+      status.recordResult(yesterday, Optional.of("the disk was full"));
+      status.recordFileResult(NIGHTLY, NOON, Optional.empty());
       assertThat(problemsAtNoon(api)).hasSize(2);
 
       status.recordRestored(NIGHTLY, lastNightsBackup());
@@ -170,7 +171,7 @@ class BackupScheduleTest {
       status.recordRestored(NIGHTLY, lastNightsBackup("a hook failed"));
       assertThat(problemsAtNoon(api))
           .containsExactly("the last backup failed 9h ago: a hook failed");
-      status.recordResult(NOON, "");
+      status.recordResult(NOON, Optional.empty());
     }
   }
 

@@ -25,12 +25,9 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.EtcdConfig;
 import kontiki.kvstore.server.EtcdServer;
 import kontiki.kvstore.server.InitialCluster;
-import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
-import kontiki.kvstore.server.raft.proposal.ProposerLimits;
-import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
@@ -223,17 +220,13 @@ class QuotaCompactionTest {
             pki.caCertificate(CertificateSet.STORE_CLIENT));
     return new EtcdConfig(
         "m1",
-        directory.resolve("data"),
-        null,
-        InitialCluster.parse("m1=" + url, "test"),
-        false,
-        MembershipSettings.DEFAULT,
-        List.of(url),
-        url,
-        List.of(url),
-        certificates,
-        certificates,
-        EtcdConfig.PeerSanCheck.DEFAULT,
+        new EtcdConfig.Storage(directory.resolve("data"), null, RocksSettings.TINY),
+        new EtcdConfig.Cluster(
+            InitialCluster.parse("m1=" + url, "test"), false, MembershipSettings.DEFAULT),
+        new EtcdConfig.Clients(
+            List.of(url), List.of(url), certificates, EtcdConfig.HttpSettings.DEFAULT),
+        new EtcdConfig.Peers(url, certificates, EtcdConfig.PeerSanCheck.DEFAULT),
+        RaftSettings.DEFAULT,
         new EtcdConfig.Limits(
             limits.maxRequestBytes(),
             limits.maxTxnOps(),
@@ -244,13 +237,7 @@ class QuotaCompactionTest {
             limits.retention(),
             limits.maxRangeBytes(),
             limits.maxStreams()),
-        RaftSettings.DEFAULT,
-        RocksSettings.TINY,
-        ProposerLimits.DEFAULT,
-        WatchLimits.DEFAULT,
-        AuthSettings.DEFAULT,
-        CorruptionCheck.Settings.NONE,
-        false,
-        EtcdConfig.HttpSettings.DEFAULT);
+        EtcdConfig.Services.DEFAULT,
+        CorruptionCheck.Settings.NONE);
   }
 }

@@ -311,19 +311,18 @@ class StorageVersionMigrationTest {
   void theControllerManagerEncryptsOldSecrets() throws Exception {
     ControllerOptions options =
         new ControllerOptions(
-            new RootCaBundle(Files.readString(pki.caCertificate(CertificateSet.API_SERVER))),
-            Optional.empty(),
-            CsrSigningOptions.NONE,
-            List.of(),
-            Optional.empty(),
-            "cluster.local",
-            Optional.empty(),
+            new ControllerOptions.Credentials(
+                new RootCaBundle(Files.readString(pki.caCertificate(CertificateSet.API_SERVER))),
+                Optional.empty(),
+                CsrSigningOptions.NONE,
+                Duration.ofDays(1)),
+            new ControllerOptions.Network(
+                List.of(), Optional.empty(), "cluster.local", Optional.empty()),
             Optional.empty(),
             Duration.ofHours(1),
             new NodeEvictionOptions(),
             new AutoscalerOptions(),
             1,
-            Duration.ofDays(1),
             0);
     ControllerSet controllers =
         new ControllerSet(context(client), options, informer -> keep(informer.start()));

@@ -241,8 +241,7 @@ final class PodPlanRunner {
                 Map.of(),
                 refusal.isPresent(),
                 refusal.orElse(null),
-                NODE_IPS,
-                () -> false,
+                new PodStatusInputs.NodeFacts(NODE_IPS, () -> false),
                 NOW),
             "containerd");
     assertThat(Json.write(status).length).isLessThan(MAX_STATUS_BYTES);

@@ -82,8 +82,8 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
     listener =
         FrameServer.start(
             "peer-in",
-            network.listen(),
-            network.identity(),
+            network.endpoint().listen(),
+            network.endpoint().identity(),
             network.limits().maxFrameBytes(),
             this);
   }
@@ -93,7 +93,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
     if (listener != null) {
       return listener.address();
     }
-    return network.listen().getFirst() instanceof InetSocketAddress address
+    return network.endpoint().listen().getFirst() instanceof InetSocketAddress address
         ? address
         : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
@@ -192,7 +192,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
 
   @Override
   public CompletableFuture<Boolean> admit(FrameConnection connection, SSLSession session) {
-    return network.addresses().admit(connection.remote(), session);
+    return network.endpoint().addresses().admit(connection.remote(), session);
   }
 
   @Override
@@ -227,7 +227,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
 
   @Override
   public void closed(FrameConnection connection) {
-    network.onConnectionClosed().run();
+    network.handlers().onConnectionClosed().run();
   }
 
   private CompletableFuture<byte[]> dispatch(PeerFrameType call, ByteBuffer body)
@@ -249,7 +249,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         checkRecipient(request.getServerRequest());
         yield runBlocking(() -> {
           RequestVoteReplyProto reply = withLock(termLock, () -> server.requestVote(request));
-          network.beforeVote().run();
+          network.elections().beforeVote().run();
           return reply;
         });
       }
@@ -276,14 +276,16 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         if (cluster != network.cluster()) {
           yield CompletableFuture.completedFuture(
               network
-                  .otherGroupHandler()
+                  .handlers()
+                  .otherGroup()
                   .apply(cluster, body.slice())
                   .orElseThrow(() ->
                       new IOException("the request is addressed to another member or cluster")));
         }
         PeerTraffic.ByteCounters bytes = traffic(sender, body);
         yield network
-            .requestHandler()
+            .handlers()
+            .request()
             .apply(sender, body.slice())
             .thenApply(reply -> countSent(bytes, reply));
       }
@@ -331,14 +333,14 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
    * the candidate would otherwise lose the election.
    */
   private void checkParticipating() throws IOException {
-    if (!network.participating().getAsBoolean()) {
+    if (!network.elections().participating().getAsBoolean()) {
       throw new IOException("no peer has confirmed yet that this member is new");
     }
   }
 
   /** An unhealthy member still votes, but it requests no votes and refuses a transfer. */
   private void checkMayCampaign() throws IOException {
-    if (!network.mayCampaign().getAsBoolean()) {
+    if (!network.elections().mayCampaign().getAsBoolean()) {
       throw new IOException("this member is unhealthy and must not become the leader");
     }
   }

@@ -25,6 +25,7 @@ import kontiki.kvstore.server.raft.proposal.EntrySubmitter;
 import kontiki.kvstore.server.raft.proposal.ProposalForwarder;
 import kontiki.kvstore.server.raft.proposal.ProposalResult;
 import kontiki.kvstore.server.raft.proposal.Proposer;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
 import kontiki.kvstore.server.raft.read.ReadIndex;
 import kontiki.kvstore.server.raft.read.VoterConfiguration;
@@ -97,14 +98,14 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     this.checkpoints =
         new CheckpointProvider(setup.directory().resolve("checkpoints"), listener::fault);
     this.requestHandler = new PeerRequestHandler(this, checkpoints, catchUpTracker, peerHandler);
-    this.proposer = new Proposer(this, setup.limits(), setup.clock(), TaskScheduler.system());
+    ProposerLimits limits = ProposerLimits.DEFAULT;
+    this.proposer = new Proposer(this, limits, setup.clock(), TaskScheduler.system());
     AppliedIndexTracker applied = new AppliedIndexTracker();
     this.reads =
         new ReadIndex(
             this,
             applied,
-            new ReadIndex.Limits(
-                setup.raft().election(), setup.limits().retryDelay(), setup.limits().timeout()),
+            new ReadIndex.Limits(setup.raft().election(), limits.retryDelay(), limits.timeout()),
             TaskScheduler.system());
     this.connections =
         new PeerConnectionPool(
@@ -112,20 +113,16 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     this.peerClient = new PeerClient(connections, groupIds.current());
     PeerTransportContext network =
         new PeerTransportContext(
-            setup.listen(),
-            setup.identity(),
-            setup.peerAddresses(),
+            setup.endpoint(),
             setup.raft().peerLimits(),
             groupIds.current(),
-            this::respondToFormerGroup,
             setup.ids().memberId(),
             connections,
             commits,
-            requestHandler,
-            this::onPeerDisconnected,
-            newMemberGate::isConfirmed,
-            () -> health().mayCampaign(),
-            this::beforeVote,
+            new PeerTransportContext.Handlers(
+                requestHandler, this::respondToFormerGroup, this::onPeerDisconnected),
+            new PeerTransportContext.Elections(
+                newMemberGate::isConfirmed, () -> health().mayCampaign(), this::beforeVote),
             setup.background());
     StoreDirectory files =
         new StoreDirectory(
@@ -136,8 +133,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
         new ProposalForwarder(
             peerClient::request,
             this::role,
-            setup.limits().retryDelay(),
-            setup.limits().timeout(),
+            limits.retryDelay(),
+            limits.timeout(),
             TaskScheduler.system());
     Path logDirectory = RaftGroupIds.storageDirectory(setup.directory(), groupIds.current());
     boolean first = !Files.exists(logDirectory.resolve("current"));

@@ -1,14 +1,12 @@
 package kontiki.kvstore.server.raft;
 
-import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.peer.PeerAddressVerifier;
-import kontiki.kvstore.server.raft.proposal.ProposerLimits;
+import kontiki.kvstore.server.peer.PeerEndpoint;
 import kontiki.pki.transport.TlsIdentity;
 import org.apache.ratis.protocol.RaftGroup;
 
@@ -18,8 +16,6 @@ import org.apache.ratis.protocol.RaftGroup;
  * @param members the initial members, including this one, used until the log has a configuration
  * @param joining whether this member is joining and has no vote yet
  * @param directory holds the Raft log and the storage engine's files
- * @param listen the addresses of the peer listener
- * @param identity the TLS identity of the peer listener
  * @param outgoingIdentity the TLS identity for connections to other members
  * @param background runs blocking work
  */
@@ -28,13 +24,10 @@ public record RaftNodeConfig(
     List<RaftMember> members,
     boolean joining,
     Path directory,
-    List<SocketAddress> listen,
+    PeerEndpoint endpoint,
+    TlsIdentity outgoingIdentity,
     RaftSettings raft,
     RocksSettings rocks,
-    ProposerLimits limits,
-    TlsIdentity identity,
-    TlsIdentity outgoingIdentity,
-    PeerAddressVerifier peerAddresses,
     Executor background,
     InstantSource clock) {
 

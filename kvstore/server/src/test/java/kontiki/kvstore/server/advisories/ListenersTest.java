@@ -86,27 +86,19 @@ class ListenersTest {
     String tls = "https://127.0.0.1:0";
     return new EtcdConfig(
         usual.name(),
-        usual.dataDirectory(),
-        usual.walDirectory(),
+        usual.storage(),
         usual.cluster(),
-        usual.existing(),
-        usual.membership(),
-        usual.listenClient(),
-        usual.listenPeer(),
-        usual.advertiseClient(),
-        client,
-        usual.peer(),
-        usual.peerSans(),
-        usual.limits(),
+        new EtcdConfig.Clients(
+            usual.clients().listen(),
+            usual.clients().advertise(),
+            client,
+            new EtcdConfig.HttpSettings(
+                List.of(tls, "http://127.0.0.1:0"), List.of(tls), HttpAccessPolicy.DEFAULT)),
+        usual.peers(),
         usual.raft(),
-        usual.rocks(),
-        usual.proposer(),
-        usual.watch(),
-        usual.auth(),
-        usual.corruption(),
-        false,
-        new EtcdConfig.HttpSettings(
-            List.of(tls, "http://127.0.0.1:0"), List.of(tls), HttpAccessPolicy.DEFAULT));
+        usual.limits(),
+        usual.services(),
+        usual.corruption());
   }
 
   @AfterAll

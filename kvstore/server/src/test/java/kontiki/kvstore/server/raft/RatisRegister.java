@@ -25,6 +25,7 @@ import kontiki.kvstore.server.ReplicatedRegister;
 import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.peer.PeerAddressVerifier;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
+import kontiki.kvstore.server.peer.PeerEndpoint;
 import kontiki.kvstore.server.peer.PeerRpc;
 import kontiki.kvstore.server.peer.PeerTransportContext;
 import kontiki.pki.ca.CertificateSet;
@@ -109,20 +110,20 @@ public final class RatisRegister implements ReplicatedRegister {
             NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits());
     PeerTransportContext network =
         new PeerTransportContext(
-            List.of(new InetSocketAddress("127.0.0.1", port)),
-            identity,
-            new PeerAddressVerifier(PeerAddressVerifier.Mode.REJECT),
+            new PeerEndpoint(
+                List.of(new InetSocketAddress("127.0.0.1", port)),
+                identity,
+                new PeerAddressVerifier(PeerAddressVerifier.Mode.REJECT)),
             NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits(),
             0,
-            (_, _) -> Optional.empty(),
             Long.parseLong(name, 16),
             links,
             new FollowerCommitNotifier(System::nanoTime),
-            (_, _) -> CompletableFuture.failedFuture(new IOException("unexpected request")),
-            () -> {},
-            () -> true,
-            () -> true,
-            () -> {},
+            new PeerTransportContext.Handlers(
+                (_, _) -> CompletableFuture.failedFuture(new IOException("unexpected request")),
+                (_, _) -> Optional.empty(),
+                () -> {}),
+            new PeerTransportContext.Elections(() -> true, () -> true, () -> {}),
             background);
     connections.add(links);
     Value value = new Value();

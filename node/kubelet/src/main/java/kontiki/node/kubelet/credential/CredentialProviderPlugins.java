@@ -117,13 +117,14 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
       ServiceAccounts accounts,
       InstantSource clock)
       throws IOException {
-    Optional<PluginPaths> paths = config.settings().credentialProviders();
+    Optional<PluginPaths> paths = config.settings().images().credentialProviders();
     return paths.isEmpty() ? first : first.and(open(paths.get(), accounts, clock));
   }
 
   /** Returns the unknown fields of a valid configuration. */
   public static List<String> unknownFields(KubeletConfig config) throws IOException {
-    Path file = config.settings().credentialProviders().map(PluginPaths::file).orElse(null);
+    Path file =
+        config.settings().images().credentialProviders().map(PluginPaths::file).orElse(null);
     return file == null
         ? List.of()
         : UnknownFields.problems(

@@ -50,7 +50,8 @@ public record MachineInfo(
     capacity.put("memory", new Quantity(memory / 1024 + "Ki"));
     long disk = Files.getFileStore(config.rootDir()).getTotalSpace();
     capacity.put("ephemeral-storage", new Quantity(disk / 1024 + "Ki"));
-    capacity.put("pods", new Quantity(Long.toString(config.settings().status().podCapacity(cpus))));
+    capacity.put(
+        "pods", new Quantity(Long.toString(config.settings().node().status().podCapacity(cpus))));
     HugePages.read(Path.of("/sys/kernel/mm/hugepages"))
         .forEach((name, bytes) ->
             capacity.put(
@@ -77,14 +78,14 @@ public record MachineInfo(
             .withSwap(swap == 0 ? null : new NodeSwapStatus(swap))
             .withRunningInUserNamespace(isUserNamespace(Path.of("/proc/self/uid_map")))
             .build();
-    ReservedResources reserved = config.settings().reserved();
+    ReservedResources reserved = config.settings().resources().reserved();
     Amounts total = PodResourceRequests.amounts(capacity);
     Amounts unreserved =
         config.settings().cgroups().enforceAllocatable() ? reserved.subtractFrom(total) : total;
     return new MachineInfo(
         info,
         capacity,
-        reserved.allocatable(total, config.settings().pressure()),
+        reserved.allocatable(total, config.settings().resources().pressure()),
         PodLimits.forAllPods(
             amount(unreserved, "cpu").milli(), amount(unreserved, "memory").units()),
         memory,

@@ -95,7 +95,7 @@ public final class NodeStatusGenerator {
     labels.put("kubernetes.io/arch", machineInfo.info().getArchitecture());
     labels.put("kubernetes.io/hostname", config.nodeName());
     labels.put("kubernetes.io/os", "linux");
-    labels.putAll(config.settings().registration().labels());
+    labels.putAll(config.settings().node().registration().labels());
     return labels;
   }
 
@@ -113,7 +113,7 @@ public final class NodeStatusGenerator {
                 : Map.of())
         .endMetadata()
         .withNewSpec()
-        .withTaints(config.settings().registration().taints())
+        .withTaints(config.settings().node().registration().taints())
         .endSpec()
         .withStatus(status)
         .build();
@@ -157,7 +157,7 @@ public final class NodeStatusGenerator {
         .withDeclaredFeatures(DECLARED_FEATURES)
         .withRuntimeHandlers(health.handlers().stream().map(NodeStatusGenerator::handler).toList())
         .withNewFeatures(health.features().getSupplementalGroupsPolicy())
-        .withImages(images(images, config.settings().status().maxImages()))
+        .withImages(images(images, config.settings().node().status().maxImages()))
         .withConditions(
             pressure(previous, now, PressureCondition.MEMORY, pressures),
             pressure(previous, now, PressureCondition.DISK, pressures),

@@ -83,8 +83,8 @@ public final class NodeStatusReporter {
       Supplier<NodePressureState> pressureState,
       InstantSource clock) {
     this.config = config;
-    this.cloud = new CloudNodeFields(config.settings().cloud(), config.nodeIps());
-    this.mayCreateNode = config.settings().registration().registerNode();
+    this.cloud = new CloudNodeFields(config.settings().node().cloud(), config.nodeIps());
+    this.mayCreateNode = config.settings().node().registration().registerNode();
     this.machineInfo = machineInfo;
     this.runtime = runtime;
     this.nodes = client.resource(Node.class);
@@ -124,7 +124,7 @@ public final class NodeStatusReporter {
       reportedRuntimeHealth = null;
     }
     current = pressureState.get();
-    NodeStatusSettings settings = config.settings().status();
+    NodeStatusSettings settings = config.settings().node().status();
     try {
       RuntimeHealth health = health();
       boolean changed =
@@ -136,7 +136,7 @@ public final class NodeStatusReporter {
         Optional<Node> found = nodes.find(config.nodeName());
         if (found.isEmpty() && !mayCreateNode) {
           logOnce(
-              config.settings().registration().registerNode()
+              config.settings().node().registration().registerNode()
                   ? "the Node was deleted: restart the kubelet to register it again"
                   : "the Node does not exist, and registerNode is false: create it");
           return settings.updateInterval();

@@ -108,7 +108,7 @@ final class ContainerStatusGenerator {
       boolean recursive =
           "Enabled".equals(mount.getRecursiveReadOnly())
               || ("IfPossible".equals(mount.getRecursiveReadOnly())
-                  && inputs.recursiveReadOnly().getAsBoolean());
+                  && inputs.node().recursiveReadOnly().getAsBoolean());
       status.withReadOnly(true).withRecursiveReadOnly(recursive ? "Enabled" : "Disabled");
     }
     return status.build();

@@ -102,8 +102,8 @@ public final class PodStatusGenerator {
         (previous == null ? new PodStatusBuilder() : new PodStatusBuilder(previous))
             .withObservedGeneration(inputs.pod().getMetadata().getGeneration())
             .withPhase(phase)
-            .withHostIP(inputs.hostIps().getFirst())
-            .withHostIPs(inputs.hostIps().stream().map(HostIP::new).toList())
+            .withHostIP(inputs.node().hostIps().getFirst())
+            .withHostIPs(inputs.node().hostIps().stream().map(HostIP::new).toList())
             .withInitContainerStatuses(inits)
             .withContainerStatuses(byName(mains))
             .withEphemeralContainerStatuses(
@@ -171,7 +171,7 @@ public final class PodStatusGenerator {
     SandboxInstance sandbox = inputs.runs().newestSandbox();
     List<String> ips = List.of();
     if (Boolean.TRUE.equals(spec.getHostNetwork())) {
-      ips = inputs.hostIps();
+      ips = inputs.node().hostIps();
     } else if (sandbox != null) {
       ips = firstOfEachFamily(sandbox.ips());
     }

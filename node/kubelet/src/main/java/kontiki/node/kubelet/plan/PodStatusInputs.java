@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param terminationMessages termination messages by container ID
  * @param stopping whether the pod is terminating, so that nothing restarts
  * @param failure why the kubelet terminated the pod, or null if it did not
- * @param hostIps the node's addresses, one per IP family
- * @param recursiveReadOnly whether the container runtime supports recursive read-only mounts
  */
 public record PodStatusInputs(
     Pod pod,
@@ -29,9 +27,15 @@ public record PodStatusInputs(
     Map<String, String> terminationMessages,
     boolean stopping,
     @Nullable StatusReason failure,
-    List<String> hostIps,
-    BooleanSupplier recursiveReadOnly,
+    NodeFacts node,
     Instant now) {
+  /**
+   * What a pod's status says about its node.
+   *
+   * @param hostIps the node's addresses, one per IP family
+   * @param recursiveReadOnly whether the container runtime supports recursive read-only mounts
+   */
+  public record NodeFacts(List<String> hostIps, BooleanSupplier recursiveReadOnly) {}
 
   /**
    * A CamelCase reason and a human-readable message.

@@ -265,7 +265,7 @@ final class ContainerStarter implements AutoCloseable {
         crashLoops.remove(start.name());
       } else {
         crashLoops.put(
-            start.name(), backoff.atMost(services.config().settings().maxRestartDelay()));
+            start.name(), backoff.atMost(services.config().settings().pods().maxRestartDelay()));
       }
     }
   }

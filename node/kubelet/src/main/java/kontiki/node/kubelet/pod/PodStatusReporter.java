@@ -103,8 +103,9 @@ final class PodStatusReporter {
                 services.terminationMessages().of(pod, runs),
                 stopping,
                 failure,
-                services.config().nodeIps(),
-                () -> services.runtime().supportsRecursiveReadOnly(pod),
+                new PodStatusInputs.NodeFacts(
+                    services.config().nodeIps(),
+                    () -> services.runtime().supportsRecursiveReadOnly(pod)),
                 services.clock().instant()),
             services.runtimeName());
     PodStatus status = resizer.applyToStatus(own, pod, runs);

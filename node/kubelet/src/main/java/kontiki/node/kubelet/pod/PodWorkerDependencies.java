@@ -15,17 +15,25 @@ import kontiki.node.kubelet.stats.KubeletTracer;
 /** The dependencies that the kubelet passes to its pod workers. All are thread-safe. */
 public record PodWorkerDependencies(
     CriRuntime runtime,
-    KubeletApiObjectLookup objects,
-    ImagePullManager.Credentials credentials,
+    Api api,
+    Host host,
     ContainerLogManager logs,
-    CgroupManager cgroups,
-    Mounter mounts,
     CsiVolumeManager drivers,
     PodAllocators allocators,
-    SandboxConfigBuilder.NodeDnsConfigSource resolver,
-    PodEventSink events,
-    PodStatusSink statuses,
     PodAdmitHandler admitHandler,
-    MachineInfo machine,
     KubeletTracer tracer,
-    InstantSource clock) {}
+    InstantSource clock) {
+  /** What the workers read from the API server, and write to it. */
+  public record Api(
+      KubeletApiObjectLookup objects,
+      ImagePullManager.Credentials credentials,
+      PodEventSink events,
+      PodStatusSink statuses) {}
+
+  /** The parts of the host that the workers use. */
+  public record Host(
+      MachineInfo machine,
+      CgroupManager cgroups,
+      Mounter mounts,
+      SandboxConfigBuilder.NodeDnsConfigSource resolver) {}
+}

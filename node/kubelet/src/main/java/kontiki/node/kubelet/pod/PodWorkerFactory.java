@@ -25,6 +25,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 final class PodWorkerFactory {
   private final KubeletConfig config;
   private final PodWorkerDependencies deps;
+  private final PodWorkerDependencies.Api api;
   private final PodPaths paths;
   private final RuntimeStateReader reader;
   private final PodRuntimeManager runtime;
@@ -43,93 +44,85 @@ final class PodWorkerFactory {
   PodWorkerFactory(KubeletConfig config, PodWorkerDependencies deps, PodWorkers pods) {
     this.config = config;
     this.deps = deps;
+    api = deps.api();
     paths = new PodPaths(config.rootDir(), config.logDir());
     handlers = new ProbeAndHookRunner(deps.runtime());
     runtime = runtimeManager(config, deps, paths);
     reader =
         new RuntimeStateReader(
             deps.runtime(), IpFamily.of(config.nodeIp()), config.settings().cgroups().driver());
-    redactor = new PodOutputRedactor(deps.objects());
+    redactor = new PodOutputRedactor(api.objects());
     lifecycle =
-        new ContainerLifecycle(deps.runtime(), handlers, redactor, deps.events(), deps.clock());
+        new ContainerLifecycle(deps.runtime(), handlers, redactor, api.events(), deps.clock());
     admissions =
         new PodAdmissionManager(
             runtime,
             deps.admitHandler(),
             pods,
-            deps.machine().allocatable(),
-            config.settings().sysctls());
+            deps.host().machine().allocatable(),
+            config.settings().pods().sysctls());
     pulls =
         new ImagePullManager(
             deps.runtime(),
-            deps.events(),
-            deps.credentials(),
+            api.events(),
+            api.credentials(),
             deps.clock(),
-            config.settings().pulls(),
+            config.settings().images().pulls(),
             new ImagePullRecords(
                 config.rootDir().resolve("image-pulls"),
                 deps.runtime(),
-                config.settings().imageVerification()));
+                config.settings().images().verification()));
     volumes =
         new VolumeManager(
             paths,
-            deps.objects(),
-            deps.mounts(),
+            api.objects(),
+            deps.host().mounts(),
             deps.drivers(),
-            new ImageVolumes(paths, deps.mounts(), deps.runtime()));
+            new ImageVolumes(paths, deps.host().mounts(), deps.runtime()));
     terminationMessages = new TerminationMessageReader(paths);
     runtimeName = deps.runtime().version().getRuntimeName();
   }
 
   private static PodRuntimeManager runtimeManager(
       KubeletConfig config, PodWorkerDependencies deps, PodPaths paths) {
+    PodWorkerDependencies.Api api = deps.api();
     return new PodRuntimeManager(
         deps.runtime(),
         new RuntimeFeatureDetector(deps.runtime()),
-        new SandboxConfigBuilder(config, paths, deps.resolver()),
+        new SandboxConfigBuilder(config, paths, deps.host().resolver()),
         new PodLimitManager(
             config,
-            deps.machine(),
+            deps.host().machine(),
             new ContainerConfigBuilder(
                 paths,
-                deps.objects(),
-                new SubPathMounter(deps.mounts()),
+                api.objects(),
+                new SubPathMounter(deps.host().mounts()),
                 new ContainerConfigBuilder.NodeInfo(
                     config.rootDir().resolve("seccomp"),
-                    deps.machine().memoryBytes(),
-                    deps.machine().swapBytes(),
-                    deps.cgroups().unified(),
-                    deps.cgroups().canLimitSwap(CgroupLayout.of(config).allPods()),
+                    deps.host().machine().memoryBytes(),
+                    deps.host().machine().swapBytes(),
+                    deps.host().cgroups().unified(),
+                    deps.host().cgroups().canLimitSwap(CgroupLayout.of(config).allPods()),
                     config.settings().cgroups(),
-                    config.settings().seccompDefault())),
-            deps.cgroups(),
+                    config.settings().pods().seccompDefault())),
+            deps.host().cgroups(),
             deps.allocators().topology()),
         deps.allocators(),
-        deps.cgroups(),
+        deps.host().cgroups(),
         paths,
         deps.logs(),
-        deps.objects(),
-        deps.events());
+        api.objects(),
+        api.events());
   }
 
   PodWorkers.Services podWorkersServices() {
     return new PodWorkers.Services(
-        paths,
-        reader,
-        runtime,
-        lifecycle,
-        admissions,
-        probeCounts,
-        metrics,
-        volumes,
-        deps.objects(),
-        deps.logs(),
-        deps.clock());
+        paths, reader, runtime, lifecycle, admissions, probeCounts, metrics, volumes);
   }
 
   FinishedPodCollector finishedPodCollector(Supplier<List<Pod>> pods) {
     return new FinishedPodCollector(
-        new FinishedPodCollector.Services(paths, reader, runtime, deps.statuses(), deps.logs()),
+        new FinishedPodCollector.Services(paths, reader, runtime, api.statuses(), deps.logs()),
         pods);
   }
 
@@ -141,12 +134,12 @@ final class PodWorkerFactory {
     var syncer =
         new PodSyncer(
             new PodSyncer.Services(
-                reader, runtime, admissions, startLimiter, pulls, deps.events(), deps.clock()),
+                reader, runtime, admissions, startLimiter, pulls, api.events(), deps.clock()),
             parts(mailbox),
             mailbox,
             metrics.newPod());
     return new PodWorker(
-        new PodWorker.Services(deps.tracer(), deps.events(), deps.clock()),
+        new PodWorker.Services(deps.tracer(), api.events(), deps.clock()),
         mailbox,
         syncer,
         onCleanedUp);
@@ -161,7 +154,7 @@ final class PodWorkerFactory {
             new ContainerPauses(paths.rootDir()),
             wake,
             unhealthy ->
-                deps.events()
+                api.events()
                     .warning(
                         mailbox.desired().pod(),
                         unhealthy.container(),
@@ -171,12 +164,11 @@ final class PodWorkerFactory {
             pod);
     var starter =
         new ContainerStarter(
-            new ContainerStarter.Services(
-                config, runtime, lifecycle, pulls, volumes, deps.events()),
+            new ContainerStarter.Services(config, runtime, lifecycle, pulls, volumes, api.events()),
             wake);
     var resizer =
         new PodResizeManager(
-            new PodResizeManager.Services(paths, runtime, admissions, deps.events(), deps.clock()),
+            new PodResizeManager.Services(paths, runtime, admissions, api.events(), deps.clock()),
             pod.getUid(),
             wake);
     var reporter =
@@ -186,8 +178,8 @@ final class PodWorkerFactory {
                 runtime,
                 admissions,
                 terminationMessages,
-                deps.events(),
-                deps.statuses(),
+                api.events(),
+                api.statuses(),
                 runtimeName,
                 deps.clock()),
             probes,
@@ -199,15 +191,15 @@ final class PodWorkerFactory {
                 config,
                 paths,
                 volumes,
-                deps.events(),
-                deps.objects(),
-                deps.machine().allocatable(),
+                api.events(),
+                api.objects(),
+                deps.host().machine().allocatable(),
                 deps.clock()));
     var stopper = new PodStopper(lifecycle, wake);
     var terminator =
         new PodTerminator(
             new PodTerminator.Services(
-                runtime, admissions, pulls, volumes, deps.statuses(), deps.logs(), deps.clock()),
+                runtime, admissions, pulls, volumes, api.statuses(), deps.logs(), deps.clock()),
             probes,
             reporter,
             files,

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,12 +21,10 @@ import java.util.concurrent.TimeUnit;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.files.DirectoryListing;
-import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.probe.ProbeMetrics;
 import kontiki.node.kubelet.runtime.CgroupLayout;
-import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
@@ -71,11 +68,9 @@ public final class PodWorkers implements AutoCloseable {
       PodAdmissionManager admissions,
       ProbeMetrics probeCounts,
       PodWorkerMetrics metrics,
-      VolumeManager volumes,
-      KubeletApiObjectLookup objects,
-      ContainerLogManager logs,
-      InstantSource clock) {}
+      VolumeManager volumes) {}
 
+  private final PodWorkerDependencies deps;
   private final Services services;
   private final PodWorkerFactory factory;
   private final QosCgroupManager qos;
@@ -98,10 +93,11 @@ public final class PodWorkers implements AutoCloseable {
   private final Thread relist;
 
   public PodWorkers(KubeletConfig config, PodWorkerDependencies deps) {
+    this.deps = deps;
     this.factory = new PodWorkerFactory(config, deps, this);
     this.services = factory.podWorkersServices();
     this.finishedPods = factory.finishedPodCollector(this::pods);
-    this.qos = new QosCgroupManager(deps.cgroups(), CgroupLayout.of(config));
+    this.qos = new QosCgroupManager(deps.host().cgroups(), CgroupLayout.of(config));
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
 
@@ -123,7 +119,7 @@ public final class PodWorkers implements AutoCloseable {
         return;
       }
       // A new pod must see current ConfigMaps and Secrets, not those cached for other pods.
-      services.objects().invalidate(pod.getMetadata().getNamespace());
+      deps.api().objects().invalidate(pod.getMetadata().getNamespace());
       services.admissions().restore(pod);
       PodWorker newWorker = factory.worker(pod, () -> forget(uid));
       workers.put(uid, newWorker);
@@ -223,13 +219,13 @@ public final class PodWorkers implements AutoCloseable {
       closing = List.copyOf(workers.values());
     }
     closing.forEach(PodWorker::close);
-    Instant deadline = services.clock().instant().plus(CLOSE_TIMEOUT);
+    Instant deadline = deps.clock().instant().plus(CLOSE_TIMEOUT);
     try {
       if (relist.isAlive() && !relist.join(CLOSE_TIMEOUT)) {
         LOG.warn("event=still-relisting");
       }
       for (PodWorker worker : closing) {
-        if (!worker.awaitTermination(Duration.between(services.clock().instant(), deadline))) {
+        if (!worker.awaitTermination(Duration.between(deps.clock().instant(), deadline))) {
           LOG.warn("pod={} event=worker-still-running", Store.key(worker.pod()));
         }
       }
@@ -287,11 +283,11 @@ public final class PodWorkers implements AutoCloseable {
     }
     if (sourcesComplete) {
       now.keySet().stream().filter(pod -> !hasWorker(pod.uid())).forEach(this::stopOrphan);
-      Instant time = services.clock().instant();
+      Instant time = deps.clock().instant();
       if (sweptAt.plus(SWEEP_INTERVAL).isBefore(time)) {
         sweptAt = time;
         failedRemovals.clear();
-        services.objects().retainFor(this::pods);
+        deps.api().objects().retainFor(this::pods);
         sweepDirectories(now.keySet());
       }
     }
@@ -352,7 +348,7 @@ public final class PodWorkers implements AutoCloseable {
               failedRemovals.add(orphan.uid());
             }
             removeFiles(orphan.uid());
-            services.logs().podRemoved(orphan.uid());
+            deps.logs().podRemoved(orphan.uid());
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
                 .setCause(KubeletErrorClassifier.filter(failure))
@@ -377,9 +373,9 @@ public final class PodWorkers implements AutoCloseable {
         removeVolumes(uid);
       }
     }
-    for (String uid : services.logs().store().podsWithDirectory()) {
+    for (String uid : deps.logs().store().podsWithDirectory()) {
       if (!uids.contains(uid) && !hasWorker(uid)) {
-        services.logs().podRemoved(uid);
+        deps.logs().podRemoved(uid);
       }
     }
   }

@@ -9,37 +9,52 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * The parsed settings of a kubelet.
  *
  * @param fields the values that all other components were parsed from
- * @param staticPods a static pod manifest, or a directory of them
- * @param pressure the eviction settings
- * @param credentialProviders the location of the image credential provider plugins
- * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
- * @param seccompDefault whether containers without a seccomp profile get RuntimeDefault
- * @param deletedVolumeMaxAge how long the data of a deleted PVC is kept; zero keeps none
  */
 public record KubeletSettings(
     ConfigFields fields,
-    Optional<Path> staticPods,
-    EvictionSettings pressure,
-    ReservedResources reserved,
-    ShutdownSettings shutdown,
-    Optional<PluginPaths> credentialProviders,
-    PidLogImageLimits limits,
-    Optional<String> resolvConf,
-    CloudSettings cloud,
+    NodeSettings node,
+    ResourceSettings resources,
     CgroupSettings cgroups,
-    RegistrationSettings registration,
-    NodeStatusSettings status,
-    ImagePullSettings pulls,
-    ImageVerificationPolicy imageVerification,
+    PidLogImageLimits limits,
+    ImageSettings images,
+    PodSettings pods,
     ServerSettings server,
-    SysctlAllowlist sysctls,
-    boolean seccompDefault,
-    int idsPerPod,
-    Optional<TracingSettings> tracing,
-    TopologySettings topology,
-    Duration maxRestartDelay,
-    Duration deletedVolumeMaxAge) {
+    Optional<TracingSettings> tracing) {
   public static final KubeletSettings DEFAULT = parse(ConfigFields.DEFAULTS);
+
+  /** How the Node is registered, kept up to date and shut down. */
+  public record NodeSettings(
+      CloudSettings cloud,
+      RegistrationSettings registration,
+      NodeStatusSettings status,
+      ShutdownSettings shutdown) {}
+
+  /** How much of the host's resources pods get, and which. */
+  public record ResourceSettings(
+      EvictionSettings pressure, ReservedResources reserved, TopologySettings topology) {}
+
+  /** How images are pulled, and which pods may use them. */
+  public record ImageSettings(
+      ImagePullSettings pulls,
+      ImageVerificationPolicy verification,
+      Optional<PluginPaths> credentialProviders) {}
+
+  /**
+   * Where pods come from, and what they get.
+   *
+   * @param staticPods a static pod manifest, or a directory of them
+   * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
+   * @param seccompDefault whether containers without a seccomp profile get RuntimeDefault
+   * @param deletedVolumeMaxAge how long the data of a deleted PVC is kept; zero keeps none
+   */
+  public record PodSettings(
+      Optional<Path> staticPods,
+      Optional<String> resolvConf,
+      SysctlAllowlist sysctls,
+      boolean seccompDefault,
+      int idsPerPod,
+      Duration maxRestartDelay,
+      Duration deletedVolumeMaxAge) {}
 
   /** The locations of the CredentialProviderConfig file and the plugin binaries. */
   public record PluginPaths(Path file, Path directory) {}
@@ -55,27 +70,31 @@ public record KubeletSettings(
     TopologySettings topology = TopologySettings.of(fields);
     return new KubeletSettings(
         fields,
-        path(fields, "staticPodPath").map(Path::toAbsolutePath),
-        EvictionSettings.of(copy),
-        ReservedResources.of(copy).withCpus(topology.reservedCpus()),
-        ShutdownSettings.of(copy),
-        credentialProviders(fields),
-        PidLogImageLimits.of(fields),
-        Optional.ofNullable(fields.values().get("resolvConf")).map(Object::toString),
-        CloudSettings.of(fields.text("--cloud-provider"), fields.text("providerID")),
+        new NodeSettings(
+            CloudSettings.of(fields.text("--cloud-provider"), fields.text("providerID")),
+            RegistrationSettings.of(fields),
+            NodeStatusSettings.of(fields),
+            ShutdownSettings.of(copy)),
+        new ResourceSettings(
+            EvictionSettings.of(copy),
+            ReservedResources.of(copy).withCpus(topology.reservedCpus()),
+            topology),
         CgroupSettings.of(fields),
-        RegistrationSettings.of(fields),
-        NodeStatusSettings.of(fields),
-        ImagePullSettings.of(fields),
-        ImageVerificationPolicy.of(fields),
+        PidLogImageLimits.of(fields),
+        new ImageSettings(
+            ImagePullSettings.of(fields),
+            ImageVerificationPolicy.of(fields),
+            credentialProviders(fields)),
+        new PodSettings(
+            path(fields, "staticPodPath").map(Path::toAbsolutePath),
+            Optional.ofNullable(fields.values().get("resolvConf")).map(Object::toString),
+            new SysctlAllowlist(fields.texts("allowedUnsafeSysctls")),
+            fields.bool("seccompDefault"),
+            idsPerPod(fields),
+            fields.duration("crashLoopBackOff.maxContainerRestartPeriod", "1s", "5m"),
+            fields.duration("deletedVolumeMaxAge")),
         ServerSettings.of(fields),
-        new SysctlAllowlist(fields.texts("allowedUnsafeSysctls")),
-        fields.bool("seccompDefault"),
-        idsPerPod(fields),
-        TracingSettings.of(fields),
-        topology,
-        fields.duration("crashLoopBackOff.maxContainerRestartPeriod", "1s", "5m"),
-        fields.duration("deletedVolumeMaxAge"));
+        TracingSettings.of(fields));
   }
 
   /** Returns a copy with another value for a field, or for a flag that has no field. */

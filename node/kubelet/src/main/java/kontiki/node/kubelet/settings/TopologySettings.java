@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -23,7 +24,7 @@ import kontiki.orchestrator.api.value.Quantity;
 public record TopologySettings(
     boolean staticCpu,
     boolean staticMemory,
-    String policy,
+    Policy policy,
     boolean podScope,
     Set<String> options,
     int maxNumaNodes,
@@ -41,6 +42,14 @@ public record TopologySettings(
   private static final String TOPOLOGY_OPTIONS = "topologyManagerPolicyOptions";
   private static final String MEMORY = "reservedMemory";
 
+  /** The values of topologyManagerPolicy. */
+  public enum Policy {
+    NONE,
+    BEST_EFFORT,
+    RESTRICTED,
+    SINGLE_NUMA_NODE
+  }
+
   static TopologySettings of(ConfigFields fields) {
     Set<String> options =
         options(
@@ -50,11 +59,13 @@ public record TopologySettings(
       throw fields.invalid(CPU_OPTIONS, "without either " + ACROSS_NUMA + " or " + BY_CACHE);
     }
     JsonObject topology = fields.values().objectOrEmpty(TOPOLOGY_OPTIONS);
+    String policy =
+        fields.oneOf(
+            "topologyManagerPolicy", "none", "best-effort", "restricted", "single-numa-node");
     return new TopologySettings(
         fields.oneOf("cpuManagerPolicy", "none", "static").equals("static"),
         fields.oneOf("memoryManagerPolicy", "None", "Static").equals("Static"),
-        fields.oneOf(
-            "topologyManagerPolicy", "none", "best-effort", "restricted", "single-numa-node"),
+        Policy.valueOf(policy.toUpperCase(Locale.ROOT).replace('-', '_')),
         fields.oneOf("topologyManagerScope", "container", "pod").equals("pod"),
         Set.copyOf(options),
         topology.has(MAX_NODES) ? new ConfigFields(topology).atLeast(MAX_NODES, 8) : 8,
@@ -64,7 +75,7 @@ public record TopologySettings(
   }
 
   public boolean aligns() {
-    return !policy.equals("none");
+    return policy != Policy.NONE;
   }
 
   public boolean isEnabled() {

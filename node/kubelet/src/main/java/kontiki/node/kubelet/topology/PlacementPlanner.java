@@ -125,7 +125,7 @@ final class PlacementPlanner {
         node.nodeSets().stream()
             .filter(set -> demands.stream().allMatch(one -> one.fits.test(set)))
             .toList();
-    if (settings.policy().equals("best-effort")) {
+    if (settings.policy() == TopologySettings.Policy.BEST_EFFORT) {
       return fitting.isEmpty() ? ANY_NODES : fitting.getFirst();
     }
     if (!fitting.isEmpty()) {
@@ -134,7 +134,7 @@ final class PlacementPlanner {
           node.nodeSets().stream()
               .filter(set -> Long.bitCount(set) < width)
               .noneMatch(set -> demands.stream().anyMatch(one -> one.couldFit.test(set)));
-      if (width == 1 || (preferred && settings.policy().equals("restricted"))) {
+      if (width == 1 || (preferred && settings.policy() == TopologySettings.Policy.RESTRICTED)) {
         return fitting.getFirst();
       }
     }

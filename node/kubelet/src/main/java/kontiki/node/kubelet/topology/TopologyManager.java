@@ -84,7 +84,7 @@ public final class TopologyManager {
 
   private static @Nullable NodeResources read(KubeletSettings settings, MachineInfo machine)
       throws IOException {
-    if (!settings.topology().isEnabled()) {
+    if (!settings.resources().topology().isEnabled()) {
       return null;
     }
     Map<String, Long> memory = new TreeMap<>();
@@ -92,14 +92,17 @@ public final class TopologyManager {
         .capacity()
         .forEach((name, amount) -> memory.put(name, amount.getNumericalAmount().longValue()));
     memory.keySet().removeIf(name -> !Placement.isMemory(name));
-    var cpu = settings.reserved().amounts().get("cpu");
-    var bytes = settings.reserved().amounts().get("memory");
+    var cpu = settings.resources().reserved().amounts().get("cpu");
+    var bytes = settings.resources().reserved().amounts().get("memory");
     return NodeResources.of(
         MachineTopology.read(Path.of("/sys/devices/system"), memory),
-        settings.topology(),
+        settings.resources().topology(),
         cpu == null ? 0 : (int) Math.ceilDiv(cpu.milli(), 1000),
         (bytes == null ? 0 : bytes.units())
-            + settings.pressure().hardThreshold(EvictionSignal.MEMORY, machine.memoryBytes()));
+            + settings
+                .resources()
+                .pressure()
+                .hardThreshold(EvictionSignal.MEMORY, machine.memoryBytes()));
   }
 
   public boolean pinsCpus() {

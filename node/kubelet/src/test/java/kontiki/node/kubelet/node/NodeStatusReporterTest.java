@@ -239,7 +239,7 @@ class NodeStatusReporterTest {
       node = nodes.get(NODE);
       assertThat(node.getSpec().getTaints()).isEmpty();
       assertThat(node.getStatus().getAddresses()).isEqualTo(addresses);
-      assertThat(new CloudNodeFields(settings.cloud(), List.of("10.0.0.1")).conflict(node))
+      assertThat(new CloudNodeFields(settings.node().cloud(), List.of("10.0.0.1")).conflict(node))
           .startsWith("spec.providerID is fake://first and cannot change");
       CloudSettings cloud = CloudSettings.of("external", "fake://first");
       assertThat(new CloudNodeFields(cloud, List.of("10.0.0.1")).conflict(node)).isEmpty();

@@ -160,7 +160,7 @@ class PodAdmissionChecksTest {
       PodSecurityContextBuilder context, PodAdmissionChecks.NodeFeatures node) {
     PodSpec spec = spec(context.build());
     return PodAdmissionChecks.check(spec, node)
-        .or(() -> PodAdmissionChecks.checkSysctls(spec, KubeletSettings.DEFAULT.sysctls()));
+        .or(() -> PodAdmissionChecks.checkSysctls(spec, KubeletSettings.DEFAULT.pods().sysctls()));
   }
 
   private static PodSpec spec(PodSecurityContext context) {

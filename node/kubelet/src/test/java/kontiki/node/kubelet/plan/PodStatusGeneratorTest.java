@@ -139,8 +139,7 @@ class PodStatusGeneratorTest {
             Map.of(),
             stopping,
             null,
-            List.of("192.0.2.1", "fd00::1"),
-            () -> false,
+            new PodStatusInputs.NodeFacts(List.of("192.0.2.1", "fd00::1"), () -> false),
             NOW),
         "containerd");
   }

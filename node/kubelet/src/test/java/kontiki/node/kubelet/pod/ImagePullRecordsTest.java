@@ -37,11 +37,12 @@ class ImagePullRecordsTest {
     return new ImagePullRecords(
         Path.of("target/image-pulls"),
         new FakeRuntime(InstantSource.system()),
-        KubeletSettings.DEFAULT.imageVerification());
+        KubeletSettings.DEFAULT.images().verification());
   }
 
   private ImagePullRecords open() {
-    return new ImagePullRecords(directory, runtime, KubeletSettings.DEFAULT.imageVerification());
+    return new ImagePullRecords(
+        directory, runtime, KubeletSettings.DEFAULT.images().verification());
   }
 
   private boolean allows(String uid, String name, AuthConfig... credentials) {
@@ -119,7 +120,7 @@ class ImagePullRecordsTest {
             .with("imagePullCredentialsVerificationPolicy", policy)
             .with("preloadedImagesVerificationAllowlist", allowlist);
     assertThat(
-            new ImagePullRecords(directory, runtime, settings.imageVerification())
+            new ImagePullRecords(directory, runtime, settings.images().verification())
                 .allows("u", NAME, IMAGE, List::of))
         .isEqualTo(allowed);
   }

@@ -41,7 +41,7 @@ class ParallelImagePullerTest {
               : List.of();
         },
         CLOCK,
-        KubeletSettings.of(JsonObject.of(fields)).pulls(),
+        KubeletSettings.of(JsonObject.of(fields)).images().pulls(),
         ImagePullRecordsTest.unused());
   }
 

@@ -27,10 +27,11 @@ class HugePagesTest {
     assertThat(HugePages.read(directory)).isEqualTo(Map.of("hugepages-2Mi", 100L << 20));
     assertThat(
             KubeletSettings.DEFAULT
+                .resources()
                 .reserved()
                 .allocatable(
                     Amounts.of(JsonObject.of("memory", "1000Mi", "hugepages-2Mi", "100Mi")),
-                    KubeletSettings.DEFAULT.pressure()))
+                    KubeletSettings.DEFAULT.resources().pressure()))
         .containsEntry("memory", new Quantity("800Mi"));
   }
 

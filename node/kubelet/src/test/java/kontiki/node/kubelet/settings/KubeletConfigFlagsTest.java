@@ -90,12 +90,15 @@ class KubeletConfigFlagsTest {
   void dropInsOverrideFileAndFlagsOverrideBoth() throws IOException {
     String config = "--config=" + file;
     String additions = "--config-dir=" + directory;
-    assertThat(read(config).staticPods()).contains(Path.of("/one"));
+    assertThat(read(config).pods().staticPods()).contains(Path.of("/one"));
     KubeletSettings both = read(config, additions);
-    assertThat(both.staticPods()).contains(Path.of("/three"));
-    assertThat(both.pressure().hardThreshold(EvictionSignal.MEMORY, 1L << 30)).isEqualTo(1L << 20);
-    assertThat(both.pressure().hardThreshold(EvictionSignal.PROCESSES, 100)).isEqualTo(5);
-    assertThat(both.shutdown().groups().getFirst().gracePeriod()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(both.pods().staticPods()).contains(Path.of("/three"));
+    assertThat(both.resources().pressure().hardThreshold(EvictionSignal.MEMORY, 1L << 30))
+        .isEqualTo(1L << 20);
+    assertThat(both.resources().pressure().hardThreshold(EvictionSignal.PROCESSES, 100))
+        .isEqualTo(5);
+    assertThat(both.node().shutdown().groups().getFirst().gracePeriod())
+        .isEqualTo(Duration.ofSeconds(30));
     KubeletSettings all =
         read(
             config,
@@ -103,11 +106,11 @@ class KubeletConfigFlagsTest {
             "--pod-manifest-path=/four",
             "--eviction-hard=memory.available<5%",
             "--system-reserved=cpu=1,memory=1Gi");
-    assertThat(all.staticPods()).contains(Path.of("/four"));
-    assertThat(all.pressure().hardThreshold(EvictionSignal.MEMORY, 100)).isEqualTo(5);
-    assertThat(all.pressure().hardThreshold(EvictionSignal.PROCESSES, 100)).isZero();
-    assertThat(all.reserved().amounts().names()).containsExactly("cpu", "memory");
-    assertThat(read().staticPods()).isEqualTo(Optional.empty());
+    assertThat(all.pods().staticPods()).contains(Path.of("/four"));
+    assertThat(all.resources().pressure().hardThreshold(EvictionSignal.MEMORY, 100)).isEqualTo(5);
+    assertThat(all.resources().pressure().hardThreshold(EvictionSignal.PROCESSES, 100)).isZero();
+    assertThat(all.resources().reserved().amounts().names()).containsExactly("cpu", "memory");
+    assertThat(read().pods().staticPods()).isEqualTo(Optional.empty());
   }
 
   @Test
@@ -236,6 +239,7 @@ class KubeletConfigFlagsTest {
                 "--node-labels=disk=ssd",
                 "--register-with-taints=gpu=a:NoSchedule,spot:NoExecute",
                 "--register-with-taints=gpu=b:NoSchedule")
+            .node()
             .registration();
     assertThat(registration.labels())
         .isEqualTo(Map.of("disk", "ssd", "node.kubernetes.io/pool", ""));
@@ -248,6 +252,7 @@ class KubeletConfigFlagsTest {
   void mergesDefaultEvictionThresholdsOnRequest() throws IOException {
     var pressure =
         readFile("evictionHard: {memory.available: 1Mi}\nmergeDefaultEvictionSettings: true\n")
+            .resources()
             .pressure();
     assertThat(pressure.hardThreshold(EvictionSignal.MEMORY, 1L << 30)).isEqualTo(1L << 20);
     assertThat(pressure.hardThreshold(EvictionSignal.NODE_DISK, 100)).isEqualTo(10);
@@ -372,8 +377,8 @@ class KubeletConfigFlagsTest {
     BlockingQueue<Integer> checked = new LinkedBlockingQueue<>();
     KubeletConfigFlags.HostCheck host =
         settings -> {
-          checked.add(settings.status().maxPods());
-          if (settings.status().maxPods() != 2) {
+          checked.add(settings.node().status().maxPods());
+          if (settings.node().status().maxPods() != 2) {
             throw new IOException("rejected");
           }
         };

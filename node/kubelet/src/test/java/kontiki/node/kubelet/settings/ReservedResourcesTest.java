@@ -18,8 +18,9 @@ class ReservedResourcesTest {
     KubeletSettings settings = KubeletSettings.of(JsonObject.of(fields));
     Map<String, String> texts = new TreeMap<>();
     settings
+        .resources()
         .reserved()
-        .allocatable(CAPACITY, settings.pressure())
+        .allocatable(CAPACITY, settings.resources().pressure())
         .forEach((name, amount) -> texts.put(name, amount.toString()));
     return texts;
   }

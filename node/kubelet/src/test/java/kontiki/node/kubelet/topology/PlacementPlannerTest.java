@@ -53,7 +53,7 @@ class PlacementPlannerTest {
                 .getBytes(StandardCharsets.UTF_8),
             JsonLimits.REQUEST,
             _ -> {});
-    return NodeResources.of(MACHINE, KubeletSettings.of(file).topology(), 1, 1L << 30);
+    return NodeResources.of(MACHINE, KubeletSettings.of(file).resources().topology(), 1, 1L << 30);
   }
 
   /**

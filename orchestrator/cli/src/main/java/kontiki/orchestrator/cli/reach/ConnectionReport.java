@@ -1,22 +1,41 @@
 package kontiki.orchestrator.cli.reach;
 
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The result of {@code ctl reach} and of the route {@code reach}.
- *
- * @param verdict reachable, blocked, partial or unknown
- */
+/** The result of {@code ctl reach} and of the route {@code reach}. */
 public record ConnectionReport(
-    String from, String to, String verdict, String summary, List<Step> steps) {
-  /**
-   * One step of the connection.
-   *
-   * @param result passed, blocked, partial or unknown
-   */
+    String from, String to, Verdict verdict, String summary, List<Step> steps) {
+  /** Whether the client reaches the destination. Text and JSON have the name in lower case. */
+  public enum Verdict {
+    REACHABLE,
+    UNKNOWN,
+    PARTIAL,
+    BLOCKED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Whether a step lets connections through. Text and JSON have the name in lower case. */
+  public enum Result {
+    PASSED,
+    UNKNOWN,
+    PARTIAL,
+    BLOCKED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** One step of the connection. */
   public record Step(
-      String name, String result, String message, @Nullable String fix, List<Subject> objects) {}
+      String name, Result result, String message, @Nullable String fix, List<Subject> objects) {}
 
   /** An object that a step is about. The namespace is empty if it has none. */
   public record Subject(String apiVersion, String kind, String namespace, String name) {}

@@ -50,7 +50,7 @@ public final class ReachRoute {
       return new Reach(
           report.from(),
           report.to(),
-          report.verdict(),
+          report.verdict().toString(),
           report.summary(),
           report.steps().stream().map(this::withLinks).toList(),
           command(query));
@@ -73,7 +73,7 @@ public final class ReachRoute {
   private ReachStep withLinks(ConnectionReport.Step step) {
     return new ReachStep(
         step.name(),
-        step.result(),
+        step.result().toString(),
         step.message(),
         step.fix(),
         step.objects().stream()

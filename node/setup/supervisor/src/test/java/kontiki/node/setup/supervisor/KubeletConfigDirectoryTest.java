@@ -50,12 +50,14 @@ class KubeletConfigDirectoryTest {
     kubelet.prepare();
     ClusterLocator.checkDataDirectory(directory);
     KubeletSettings plain = settings(spec);
-    assertThat(plain.staticPods()).contains(own.resolve("manifests"));
-    assertThat(plain.pressure().hardThreshold(EvictionSignal.NODE_DISK, 1L << 40))
+    assertThat(plain.pods().staticPods()).contains(own.resolve("manifests"));
+    assertThat(plain.resources().pressure().hardThreshold(EvictionSignal.NODE_DISK, 1L << 40))
         .isEqualTo(1L << 30);
-    assertThat(plain.pressure().hardThreshold(EvictionSignal.NODE_INODES, 1000)).isEqualTo(50);
-    assertThat(plain.pressure().hardThreshold(EvictionSignal.IMAGE_INODES, 1000)).isEqualTo(50);
-    assertThat(plain.credentialProviders()).isEmpty();
+    assertThat(plain.resources().pressure().hardThreshold(EvictionSignal.NODE_INODES, 1000))
+        .isEqualTo(50);
+    assertThat(plain.resources().pressure().hardThreshold(EvictionSignal.IMAGE_INODES, 1000))
+        .isEqualTo(50);
+    assertThat(plain.images().credentialProviders()).isEmpty();
 
     kubelet.saveKubeadmConfig(
         KubeletConfigDirectory.document(
@@ -66,8 +68,8 @@ class KubeletConfigDirectoryTest {
     Files.createFile(own.resolve("credential-providers.yaml"));
     kubelet.prepare();
     KubeletSettings changed = settings(spec);
-    assertThat(changed.pressure().transitionPeriod()).hasMinutes(2);
-    assertThat(changed.credentialProviders()).isPresent();
+    assertThat(changed.resources().pressure().transitionPeriod()).hasMinutes(2);
+    assertThat(changed.images().credentialProviders()).isPresent();
     assertThat(kubelet.shutdownGracePeriod()).hasSeconds(40);
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.text.Units;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
@@ -111,7 +112,7 @@ final class BackupCreateCommand extends HostCommand {
   }
 
   private interface Recorder {
-    void record(BackupStatus status, Instant time, String error) throws IOException;
+    void record(BackupStatus status, Instant time, Optional<String> error) throws IOException;
   }
 
   private void recording(ClusterSpec cluster, Recorder recorder, Backup backup)
@@ -122,13 +123,15 @@ final class BackupCreateCommand extends HostCommand {
       throw notStarted;
     } catch (IOException | ApiException failed) {
       record(
-          cluster, status -> recorder.record(status, Instant.now(), ErrorFormatter.text(failed)));
+          cluster,
+          status ->
+              recorder.record(status, Instant.now(), Optional.of(ErrorFormatter.text(failed))));
       throw failed;
     }
     record(
         cluster,
         status -> {
-          recorder.record(status, Instant.now(), "");
+          recorder.record(status, Instant.now(), Optional.empty());
           new LastBackupFile(cluster.layout()).update(status.api());
         });
   }
@@ -143,10 +146,11 @@ final class BackupCreateCommand extends HostCommand {
       Path saved = new LocalSnapshots(cluster).take(BackupCommand.settings(cluster));
       out().println("The datastore is saved in " + saved + ".");
     } catch (IOException failed) {
-      record(cluster, status -> status.recordSnapshot(host, ErrorFormatter.text(failed)));
+      record(
+          cluster, status -> status.recordSnapshot(host, Optional.of(ErrorFormatter.text(failed))));
       throw failed;
     }
-    record(cluster, status -> status.recordSnapshot(host, ""));
+    record(cluster, status -> status.recordSnapshot(host, Optional.empty()));
   }
 
   private void takeWholeBackup(ClusterSpec cluster, BackupContext context)

@@ -200,7 +200,12 @@ public final class ImageCommand extends GroupCommand {
       for (HostImageStore.ImageRow row : rows) {
         String nodes = String.join(",", row.nodes());
         out.printf(
-            format, row.name(), row.id(), Units.formatSize(row.bytes()), row.source(), nodes);
+            format,
+            row.name(),
+            row.id(),
+            Units.formatSize(row.bytes()),
+            row.source().label(),
+            nodes);
       }
       return 0;
     }

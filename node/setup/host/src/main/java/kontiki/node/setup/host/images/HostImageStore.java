@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,12 +33,20 @@ import kontiki.node.setup.spec.ProgramName;
 public final class HostImageStore implements AutoCloseable {
   private static final int SHORT_ID_LENGTH = 12;
 
-  /**
-   * One name of an image.
-   *
-   * @param source built-in, loaded or pulled
-   */
-  public record ImageRow(String name, String id, long bytes, String source, List<String> nodes) {}
+  /** How an image came to a node. */
+  public enum Source {
+    BUILT_IN,
+    LOADED,
+    PULLED;
+
+    /** Returns the name that users see. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** One name of an image. */
+  public record ImageRow(String name, String id, long bytes, Source source, List<String> nodes) {}
 
   private final ClusterDataDirLayout layout;
   private final List<NodeImageStore> nodes;
@@ -229,15 +238,15 @@ public final class HostImageStore implements AutoCloseable {
     return image.getRepoDigestsCount() > 0 ? image.getRepoDigestsList() : List.of("<none>");
   }
 
-  private static String source(Image image, String name) {
+  private static Source source(Image image, String name) {
     if (ImageArchive.isBuiltIn(name)) {
-      return "built-in";
+      return Source.BUILT_IN;
     }
     boolean isPulled =
         image.getRepoDigestsList().stream()
             .anyMatch(
                 one -> one.equals(name) || one.startsWith(TaggedImageName.repository(name) + "@"));
-    return isPulled ? "pulled" : "loaded";
+    return isPulled ? Source.PULLED : Source.LOADED;
   }
 
   /** Expands a name and keeps an ID. Throws IllegalArgumentException if it is neither. */

@@ -88,8 +88,7 @@ public final class BackupCreator {
     DirectVolumes.find(api).forEach(builder::omit);
     tasks.refusals().forEach(builder::failVolume);
     for (BackupPlan.Planned volume : plan.volumes().values()) {
-      outcomes.putIfAbsent(
-          volume.node(), new NodeChannel.Outcome(NodeTask.Result.EMPTY, "the Node was deleted"));
+      outcomes.putIfAbsent(volume.node(), new NodeChannel.Failed("the Node was deleted"));
     }
     outcomes.forEach(builder::addNode);
     if (isScheduled || state.isDamaged()) {
@@ -128,8 +127,10 @@ public final class BackupCreator {
     Map<String, NodeChannel.Outcome> outcomes =
         new TreeMap<>(context.nodes().runAll(tasks, context.progress()));
     for (NodeChannel.Outcome outcome : outcomes.values()) {
-      bytes += outcome.result().bytes();
-      addedBytes += outcome.result().addedBytes();
+      if (outcome instanceof NodeChannel.Done(var result)) {
+        bytes += result.bytes();
+        addedBytes += result.addedBytes();
+      }
     }
     return outcomes;
   }

@@ -73,10 +73,12 @@ public record BackupStatus(ClusterApi api) {
     }
   }
 
-  /** Records the result of a full backup. An empty error means success. */
-  public void recordResult(Instant time, String error) {
-    if (!error.isEmpty()) {
-      write(JsonObject.of("last-failure", seconds(time), "last-error", ErrorText.oneLine(error)));
+  /** Records the result of a full backup, which has succeeded if it has no error. */
+  public void recordResult(Instant time, Optional<String> error) {
+    if (error.isPresent()) {
+      write(
+          JsonObject.of(
+              "last-failure", seconds(time), "last-error", ErrorText.oneLine(error.get())));
       return;
     }
     JsonObject patch = JsonObject.of("last-success", seconds(time)).put("last-error", null);
@@ -89,7 +91,7 @@ public record BackupStatus(ClusterApi api) {
   }
 
   /** A backup file has no volumes, so it counts only in a cluster that takes no full backups. */
-  public void recordFileResult(BackupSettings settings, Instant time, String error) {
+  public void recordFileResult(BackupSettings settings, Instant time, Optional<String> error) {
     if (settings.destination() == null) {
       recordResult(time, error);
     }
@@ -142,11 +144,11 @@ public record BackupStatus(ClusterApi api) {
     write(patch);
   }
 
-  /** Records the result of a host's local snapshot. An empty error means success. */
-  public void recordSnapshot(String host, String error) {
+  /** Records the result of a host's local snapshot, which has succeeded if it has no error. */
+  public void recordSnapshot(String host, Optional<String> error) {
     String key = "snapshot-error." + host.substring(0, Math.min(host.length(), 200));
-    if (!error.isEmpty() || data().has(key)) {
-      write(new JsonObject().put(key, error.isEmpty() ? null : ErrorText.oneLine(error)));
+    if (error.isPresent() || data().has(key)) {
+      write(new JsonObject().put(key, error.map(ErrorText::oneLine).orElse(null)));
     }
   }
 
@@ -165,7 +167,7 @@ public record BackupStatus(ClusterApi api) {
   public void recordRestored(BackupSettings settings, Manifest backup) {
     Instant taken = BackupIds.time(backup.id());
     recordStored(settings, taken);
-    recordResult(taken, backup.failures().isEmpty() ? "" : backup.failures().getFirst());
+    recordResult(taken, backup.failures().stream().findFirst());
   }
 
   private static JsonObject overdueAfter(Optional<Instant> due) {

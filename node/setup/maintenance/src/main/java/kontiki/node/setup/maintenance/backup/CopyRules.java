@@ -83,9 +83,9 @@ final class CopyRules {
   /**
    * What a copy is worth.
    *
-   * @param error why it is less than what was asked for; empty if it is not
+   * @param error why it is less than what was asked for
    */
-  record Label(Consistency consistency, String error) {}
+  record Label(Consistency consistency, Optional<String> error) {}
 
   /**
    * Labels a copy of files that changed while no pod was paused.
@@ -105,12 +105,13 @@ final class CopyRules {
         if (hooked.containsKey(pod.uid()) || Objects.requireNonNull(pod.pre()).required()) {
           return new Label(
               Consistency.LIVE,
-              "pod %s started or stopped during the copy, so its pre hook did not cover that"
-                  .formatted(pod.name()));
+              Optional.of(
+                  "pod %s started or stopped during the copy, so its pre hook did not cover that"
+                      .formatted(pod.name())));
         }
       }
     }
-    return new Label(isCovered ? Consistency.HOOKS : Consistency.LIVE, "");
+    return new Label(isCovered ? Consistency.HOOKS : Consistency.LIVE, Optional.empty());
   }
 
   /**

@@ -107,7 +107,7 @@ final class GroupCopier {
     if (limit.isZero() || !isBeingWritten(initial)) {
       LiveCopy first = copyLive(initial);
       if (!first.isChanged()) {
-        return result(first.saved(), Consistency.UNCHANGED, "");
+        return result(first.saved(), Consistency.UNCHANGED, Optional.empty());
       } else if (limit.isZero()) {
         return new Copy(first.saved(), labelWithoutPause(), addedBytes, pause);
       }
@@ -135,7 +135,7 @@ final class GroupCopier {
               case MIRROR -> tryMirror(methods);
             };
         if (saved.isPresent()) {
-          return result(saved.get(), Consistency.PAUSED, "");
+          return result(saved.get(), Consistency.PAUSED, Optional.empty());
         }
       }
     } finally {
@@ -153,11 +153,11 @@ final class GroupCopier {
     }
     LiveCopy last = live == null ? copyLive(summarize(job.deadline())) : live;
     return last.isChanged()
-        ? result(last.saved(), Consistency.LIVE, error)
-        : result(last.saved(), Consistency.UNCHANGED, "");
+        ? result(last.saved(), Consistency.LIVE, Optional.of(error))
+        : result(last.saved(), Consistency.UNCHANGED, Optional.empty());
   }
 
-  private Copy result(Restic.Saved saved, Consistency consistency, String error) {
+  private Copy result(Restic.Saved saved, Consistency consistency, Optional<String> error) {
     return new Copy(saved, new CopyRules.Label(consistency, error), addedBytes, pause);
   }
 

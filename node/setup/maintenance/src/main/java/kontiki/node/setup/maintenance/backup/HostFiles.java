@@ -70,7 +70,8 @@ public record HostFiles(Path directory) {
     try (HostImageStore images = HostImageStore.connect(spec)) {
       names =
           images.list().stream()
-              .filter(row -> row.source().equals("loaded") && row.nodes().contains(node))
+              .filter(
+                  row -> row.source() == HostImageStore.Source.LOADED && row.nodes().contains(node))
               .map(HostImageStore.ImageRow::name)
               .filter(name -> name.contains("/"))
               .toList();

@@ -66,7 +66,7 @@ final class ManifestBuilder {
 
   private void fail(List<BackupPlan.Planned> volumes, String subject, String cause) {
     volumes.forEach(volume -> errors.putIfAbsent(volume.handle(), cause));
-    if (volumes.isEmpty() || !volumes.stream().allMatch(each -> deleted.contains(each.handle()))) {
+    if (!volumes.stream().allMatch(each -> deleted.contains(each.handle()))) {
       failures.add(subject + ": " + cause);
     }
   }
@@ -75,19 +75,23 @@ final class ManifestBuilder {
     nodes.add(node);
     List<BackupPlan.Planned> own =
         plan.volumes().values().stream().filter(volume -> volume.node().equals(node)).toList();
-    if (!outcome.error().isEmpty() && own.isEmpty()) {
-      omitted.add("the settings of node " + node + ", which has no volumes: " + outcome.error());
-    } else if (!outcome.error().isEmpty()) {
-      fail(own, "the volumes of node " + node, outcome.error());
+    switch (outcome) {
+      case NodeChannel.Done(var result) -> addResult(node, result);
+      case NodeChannel.Failed(var cause) when own.isEmpty() ->
+          omitted.add("the settings of node " + node + ", which has no volumes: " + cause);
+      case NodeChannel.Failed(var cause) -> fail(own, "the volumes of node " + node, cause);
     }
-    NodeTask.Result result = outcome.result();
-    for (String failure : result.failures()) {
-      String[] parts = failure.split(": ", 2);
-      List<String> subjects = List.of(parts[0].split(", ", -1));
-      fail(
-          own.stream().filter(volume -> subjects.contains(volume.claim())).toList(),
-          ErrorText.oneLine(parts[0]),
-          ErrorText.oneLine(parts[parts.length - 1]));
+  }
+
+  private void addResult(String node, NodeTask.Result result) {
+    for (NodeTask.Failure failure : result.failures()) {
+      String cause = ErrorText.oneLine(failure.cause());
+      if (failure.handle() == null) {
+        addFailure("the settings of node " + node + ": " + cause);
+      } else if (plan.volumes().get(failure.handle()) instanceof BackupPlan.Planned volume
+          && volume.node().equals(node)) {
+        failVolume(volume.handle(), cause);
+      }
     }
     for (VolumeCopy copy : result.volumes()) {
       BackupPlan.Planned volume = plan.volumes().get(copy.handle());

@@ -13,12 +13,14 @@ public interface NodeChannel {
   /** How many other hosts work at a time. */
   int PARALLEL_NODES = 4;
 
-  /**
-   * What came of a task.
-   *
-   * @param error why the node gave no result; empty if it did
-   */
-  record Outcome(NodeTask.Result result, String error) {}
+  /** What came of a task. */
+  sealed interface Outcome {}
+
+  /** The node has returned a result, which may list failures. */
+  record Done(NodeTask.Result result) implements Outcome {}
+
+  /** The node has returned no result. */
+  record Failed(String cause) implements Outcome {}
 
   /** Returns the nodes of the control plane's own host. */
   List<String> localNodes();
@@ -32,9 +34,9 @@ public interface NodeChannel {
   /** Like {@link #run}, but puts the node's name before its progress, and returns any error. */
   default Outcome tryRun(String node, NodeTask task, Consumer<String> progress) {
     try {
-      return new Outcome(run(node, task, text -> progress.accept(node + ": " + text)), "");
+      return new Done(run(node, task, text -> progress.accept(node + ": " + text)));
     } catch (IOException | ApiException | CriException failed) {
-      return new Outcome(NodeTask.Result.EMPTY, ErrorText.of(failed));
+      return new Failed(ErrorText.of(failed));
     }
   }
 }

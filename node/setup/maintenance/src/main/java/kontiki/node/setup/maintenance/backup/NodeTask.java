@@ -131,21 +131,29 @@ public record NodeTask(
       String container, List<String> command, long timeoutSeconds, boolean required) {}
 
   /**
+   * Something that a node has not saved as it was asked to.
+   *
+   * @param handle the volume; null for the host's settings
+   */
+  public record Failure(@Nullable String handle, String cause) {
+    public Failure {
+      Objects.requireNonNull(cause);
+    }
+  }
+
+  /**
    * What a node has done.
    *
    * @param hostSnapshot the snapshot with the host's settings; empty for none
-   * @param failures each is a subject, a colon and a cause. The subject of a volume's failure is
-   *     its PVC, or several, separated by commas.
    * @param restored null after a backup
    */
   public record Result(
       List<Manifest.VolumeCopy> volumes,
       String hostSnapshot,
-      List<String> failures,
+      List<Failure> failures,
       long bytes,
       long addedBytes,
       @Nullable Restored restored) {
-    static final Result EMPTY = new Result(List.of(), "", List.of(), 0, 0, null);
 
     /** Rejects what a faulty node has left out. */
     public Result {

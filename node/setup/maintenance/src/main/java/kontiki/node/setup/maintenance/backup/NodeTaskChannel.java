@@ -111,8 +111,7 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
             node,
             outcome.state() == Future.State.SUCCESS
                 ? outcome.resultNow()
-                : new Outcome(
-                    NodeTask.Result.EMPTY, ErrorText.oneLine("" + outcome.exceptionNow()))));
+                : new Failed(ErrorText.oneLine("" + outcome.exceptionNow()))));
     return outcomes;
   }
 

@@ -60,7 +60,7 @@ public record NodeTaskRunner(NodeContext context, HostFileSource hostFiles) {
 
   private NodeTask.Result withHost(
       NodeTask.Result volumes, Restic restic, NodeTask.Save task, Path directory) {
-    List<String> failures = new ArrayList<>(volumes.failures());
+    List<NodeTask.Failure> failures = new ArrayList<>(volumes.failures());
     Restic.Saved saved = new Restic.Saved("", 0, 0, List.of());
     try {
       context.host().createDirectory(directory);
@@ -71,7 +71,7 @@ public record NodeTaskRunner(NodeContext context, HostFileSource hostFiles) {
       }
       saved = files;
     } catch (IOException | CriException failed) {
-      failures.add("the settings of node " + context.node() + ": " + ErrorText.of(failed));
+      failures.add(new NodeTask.Failure(null, ErrorText.of(failed)));
     }
     return new NodeTask.Result(
         volumes.volumes(),

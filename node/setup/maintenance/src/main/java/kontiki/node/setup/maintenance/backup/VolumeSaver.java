@@ -41,7 +41,7 @@ final class VolumeSaver {
   private final NodeTask.Save task;
   private final PodControl pods;
   private final List<VolumeCopy> copies = new ArrayList<>();
-  private final List<String> failures = new ArrayList<>();
+  private final List<NodeTask.Failure> failures = new ArrayList<>();
   private final Map<String, Long> usedBytes = new HashMap<>();
   private long bytes;
   private long addedBytes;
@@ -187,9 +187,7 @@ final class VolumeSaver {
       fail(List.of(volume), readError.get());
       return;
     }
-    if (!copy.label().error().isEmpty()) {
-      fail(List.of(volume), copy.label().error());
-    }
+    copy.label().error().ifPresent(error -> fail(List.of(volume), error));
     copies.add(
         new VolumeCopy(
             volume.handle(),
@@ -214,6 +212,6 @@ final class VolumeSaver {
   }
 
   private void fail(List<Volume> volumes, String cause) {
-    volumes.forEach(volume -> failures.add(volume.claim() + ": " + cause));
+    volumes.forEach(volume -> failures.add(new NodeTask.Failure(volume.handle(), cause)));
   }
 }

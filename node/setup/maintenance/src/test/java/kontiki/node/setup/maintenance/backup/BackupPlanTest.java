@@ -221,7 +221,9 @@ class BackupPlanTest {
     JsonObject result =
         yaml(
             """
-            hostSnapshot: '', failures: ['shop/a: too slow', 'shop/c: not mine'], bytes: 1, addedBytes: 1, volumes: [
+            hostSnapshot: '', bytes: 1, addedBytes: 1, failures: [{cause: no space},
+              {handle: pvc-0000000a, cause: 'hook: too slow'}, {handle: pvc-0000000c, cause: not mine}],
+            volumes: [
               {handle: pvc-0000000a, snapshot: aaaaaaaa, consistency: LIVE},
               {handle: pvc-0000000b, snapshot: bbbbbbbb, consistency: LIVE, claim: bank/vault},
               {handle: pvc-0000000c, snapshot: cccccccc, consistency: PAUSED}]
@@ -232,9 +234,8 @@ class BackupPlanTest {
 
     builder.addNode(
         "n1",
-        new NodeChannel.Outcome(
-            Json.read(result.toString().getBytes(StandardCharsets.UTF_8), NodeTask.Result.class),
-            ""));
+        new NodeChannel.Done(
+            Json.read(result.toString().getBytes(StandardCharsets.UTF_8), NodeTask.Result.class)));
     Manifest manifest =
         builder.build(new CopyHistory(Stream.empty(), Set.of()), List.of(), node -> node);
 
@@ -242,5 +243,10 @@ class BackupPlanTest {
         .map(copy -> copy.claim() + " " + copy.isGood())
         .containsExactly("shop/a false", "shop/b true");
     assertThat(manifest.unsaved()).containsOnlyKeys("shop/a", "shop/c");
+    assertThat(manifest.failures())
+        .containsExactly(
+            "the settings of node n1: no space",
+            "shop/a: hook: too slow",
+            "shop/c: node n2 did not save it");
   }
 }

@@ -149,11 +149,12 @@ record ClaimVolumes(BackupContext context) {
                 options.checksSpace() ? VolumeSize.of(copy) : null,
                 ownerOf(pv),
                 NodeTask.HostPath.of(copy, isInPlace(pv, copy))));
-    NodeChannel.Outcome outcome = context.nodes().tryRun(node, task, context.progress());
-    if (!outcome.error().isEmpty()) {
-      throw new IOException("node " + node + ": " + outcome.error());
-    }
-    NodeTask.Restored restored = outcome.result().restored();
+    NodeTask.Restored restored =
+        switch (context.nodes().tryRun(node, task, context.progress())) {
+          case NodeChannel.Done(var result) -> result.restored();
+          case NodeChannel.Failed(var cause) ->
+              throw new IOException("node " + node + ": " + cause);
+        };
     if (restored == null) {
       throw new IOException("node " + node + ": it has not reported what it restored");
     } else if (restored.isNew()) {

@@ -281,7 +281,7 @@ final class HostData {
     ClusterSpec cluster = ClusterSpec.read(target.layout().spec()).orElseThrow();
     try (HostImageStore images = HostImageStore.connect(cluster)) {
       if (target.existing().isPresent()
-          && images.list().stream().anyMatch(row -> row.source().equals("loaded"))) {
+          && images.list().stream().anyMatch(row -> row.source() == HostImageStore.Source.LOADED)) {
         command.step("kept the images that are loaded on this host");
         return;
       }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -147,7 +148,8 @@ final class BackupHistory {
       cluster
           .context()
           .status()
-          .recordFileResult(cluster.context().settings().read(), cluster.clock.now(), "");
+          .recordFileResult(
+              cluster.context().settings().read(), cluster.clock.now(), Optional.empty());
     } else if (choice < 89) {
       remove(tenants.pick(model.ids()), random.nextInt(3));
       return true;

@@ -170,7 +170,7 @@ final class ControlPlanes {
     } catch (IOException | ApiException failed) {
       errors = List.of("no backup: " + failed.getMessage());
     }
-    context.status().recordResult(cluster.clock.now(), errors.isEmpty() ? "" : errors.getFirst());
+    context.status().recordResult(cluster.clock.now(), errors.stream().findFirst());
     return errors;
   }
 
