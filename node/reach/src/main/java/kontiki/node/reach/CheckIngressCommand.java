@@ -60,20 +60,6 @@ import picocli.CommandLine.Spec;
 public final class CheckIngressCommand implements Callable<Integer> {
   private static final String CONFIG_MAP = "the ConfigMap of ingress-nginx";
 
-  /** The findings for one object. The file is empty for an object of a cluster. */
-  record Result(String file, String object, Verdict verdict, List<Finding> findings) {
-    Result(String file, String object, List<Finding> findings) {
-      this(
-          file,
-          object,
-          findings.stream()
-              .map(Finding::verdict)
-              .max(Comparator.naturalOrder())
-              .orElse(Verdict.SAME),
-          findings);
-    }
-  }
-
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private CtlConnectionOptions cluster = new CtlConnectionOptions();
 
@@ -100,7 +86,7 @@ public final class CheckIngressCommand implements Callable<Integer> {
       description = "Print JSON.")
   private @Nullable String output;
 
-  private final List<Result> results = new ArrayList<>();
+  private final List<ObjectFindings> results = new ArrayList<>();
   private boolean hasNginxIngress;
 
   @Override
@@ -119,7 +105,7 @@ public final class CheckIngressCommand implements Callable<Integer> {
       spec.commandLine().getOut().println(Json.text(Map.of("items", results)));
     }
     return switch (results.stream()
-        .map(Result::verdict)
+        .map(ObjectFindings::verdict)
         .max(Comparator.naturalOrder())
         .orElse(Verdict.SAME)) {
       case SKIPPED, SAME -> 0;
@@ -155,7 +141,7 @@ public final class CheckIngressCommand implements Callable<Integer> {
       objects.configMaps.orElse(List.of()).forEach(map -> checkSettings(located(map)));
       if (hasNginxIngress && objects.configMaps.filter(List::isEmpty).isPresent()) {
         results.add(
-            new Result(
+            new ObjectFindings(
                 "",
                 CONFIG_MAP,
                 List.of(
@@ -179,14 +165,15 @@ public final class CheckIngressCommand implements Callable<Integer> {
     for (Located<Ingress> one : all) {
       if (onlyNamespace.isEmpty()
           || onlyNamespace.equals(one.object().getMetadata().getNamespace())) {
-        results.add(new Result(one.file(), one.name(), check.findings(one.object())));
+        results.add(new ObjectFindings(one.file(), one.name(), check.findings(one.object())));
       }
     }
   }
 
   private void checkSettings(Located<ConfigMap> map) {
     IngressMigrationCheck.globalSettings(map.object())
-        .ifPresent(finding -> results.add(new Result(map.file(), map.name(), List.of(finding))));
+        .ifPresent(
+            finding -> results.add(new ObjectFindings(map.file(), map.name(), List.of(finding))));
   }
 
   /** Records a failure as a result, because the translation would blame an Ingress for it. */
@@ -195,7 +182,7 @@ public final class CheckIngressCommand implements Callable<Integer> {
       return Optional.of(request.get());
     } catch (ApiException e) {
       results.add(
-          new Result(
+          new ObjectFindings(
               "",
               what,
               List.of(new Finding(Verdict.UNKNOWN, "Cannot be read: " + e.getMessage()))));
@@ -248,11 +235,13 @@ public final class CheckIngressCommand implements Callable<Integer> {
   private void print() {
     PrintWriter out = spec.commandLine().getOut();
     Map<Verdict, Integer> counts = new TreeMap<>();
-    for (Result result : results) {
-      counts.merge(result.verdict, 1, Integer::sum);
-      String file = result.file.isEmpty() ? "" : result.file + ": ";
-      out.printf("%-8s %s%n", result.verdict, printable(file + result.object));
-      result.findings.forEach(finding -> out.printf("%-8s %s%n", "", printable(finding.message())));
+    for (ObjectFindings result : results) {
+      counts.merge(result.verdict(), 1, Integer::sum);
+      String file = result.file().isEmpty() ? "" : result.file() + ": ";
+      out.printf("%-8s %s%n", result.verdict(), printable(file + result.object()));
+      result
+          .findings()
+          .forEach(finding -> out.printf("%-8s %s%n", "", printable(finding.message())));
     }
     out.println(
         results.isEmpty()

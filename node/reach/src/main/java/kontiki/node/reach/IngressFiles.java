@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import kontiki.node.gateway.IngressMigrationCheck.Finding;
 import kontiki.node.gateway.IngressMigrationCheck.Verdict;
 import kontiki.node.gateway.RouteObjectSource;
-import kontiki.node.reach.CheckIngressCommand.Result;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -56,7 +55,7 @@ final class IngressFiles implements RouteObjectSource {
 
   final List<Located<Ingress>> ingresses = new ArrayList<>();
   final List<Located<ConfigMap>> configMaps = new ArrayList<>();
-  final List<Result> failures = new ArrayList<>();
+  final List<ObjectFindings> failures = new ArrayList<>();
 
   private final Map<String, Service> services = new HashMap<>();
   private final List<IngressClass> classes = new ArrayList<>();
@@ -94,7 +93,7 @@ final class IngressFiles implements RouteObjectSource {
   }
 
   private void fail(String file, String name, Verdict verdict, String message) {
-    failures.add(new Result(file, name, List.of(new Finding(verdict, message))));
+    failures.add(new ObjectFindings(file, name, List.of(new Finding(verdict, message))));
   }
 
   private void add(String file, JsonObject document) {

@@ -1,16 +1,24 @@
 package kontiki.pki.ca;
 
 import java.util.List;
+import java.util.stream.Stream;
 import kontiki.pki.ca.internal.x509.ParsedCsr;
+import org.bouncycastle.asn1.x509.GeneralName;
 
 /** A certificate signing request, or CSR (PKCS #10, RFC 2986). Immutable. */
 public final class CertificateRequest {
   /** The types of subject alternative name (SAN). */
   public enum NameKind {
-    EMAIL,
-    DNS,
-    URI,
-    IP
+    EMAIL(GeneralName.rfc822Name),
+    DNS(GeneralName.dNSName),
+    URI(GeneralName.uniformResourceIdentifier),
+    IP(GeneralName.iPAddress);
+
+    private final int tag;
+
+    NameKind(int tag) {
+      this.tag = tag;
+    }
   }
 
   private final ParsedCsr csr;
@@ -41,15 +49,20 @@ public final class CertificateRequest {
 
   /** Returns the types of the requested SANs. Unknown types are skipped. */
   public List<NameKind> nameKinds() {
-    return csr.nameKinds();
+    return csr.sans().stream()
+        .flatMap(san -> Stream.of(NameKind.values()).filter(kind -> kind.tag == san.tag()))
+        .toList();
   }
 
   /** Returns the requested SANs of one type, with IP addresses in their usual text form. */
   public List<String> names(NameKind kind) {
-    return csr.names(kind);
+    return csr.sans().stream()
+        .filter(san -> san.tag() == kind.tag)
+        .map(ParsedCsr.San::text)
+        .toList();
   }
 
-  ParsedCsr csr() {
+  public ParsedCsr csr() {
     return csr;
   }
 }

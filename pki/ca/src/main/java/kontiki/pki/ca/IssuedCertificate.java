@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +22,6 @@ import kontiki.pki.ca.internal.x509.SubjectIdentity;
  */
 @Internal
 public record IssuedCertificate(BigInteger serial, String name, String issuer, Instant notAfter) {
-  /** How long a certificate is found after its expiry, which does not close its connections. */
-  public static final Duration RETENTION = Duration.ofDays(1);
 
   public static IssuedCertificate of(X509Certificate certificate) {
     return new IssuedCertificate(
@@ -60,8 +57,8 @@ public record IssuedCertificate(BigInteger serial, String name, String issuer, I
     return all.stream().filter(one -> one.isRetained(now)).toList();
   }
 
-  /** Returns whether the certificate is valid, or expired less than {@link #RETENTION} ago. */
+  /** Returns whether the certificate is valid, or expired only recently. */
   public boolean isRetained(Instant now) {
-    return notAfter.isAfter(now.minus(RETENTION));
+    return IssuedCertificateStore.isRetained(notAfter, now);
   }
 }

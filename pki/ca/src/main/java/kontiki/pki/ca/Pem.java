@@ -128,7 +128,21 @@ public final class Pem {
    * @throws PkiException if there is none, or one is malformed
    */
   public static List<PublicKey> publicKeys(String text, String origin) {
-    return PublicKeys.parse(text, origin);
+    List<PublicKey> keys = new ArrayList<>();
+    for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
+      String pem = PemBlocks.encode(block.label(), block.der());
+      if (block.label().equals("PUBLIC KEY")) {
+        keys.add(publicKey(pem, origin));
+      } else if (block.label().equals("CERTIFICATE")) {
+        keys.add(certificates(pem, origin).getFirst().getPublicKey());
+      } else if (block.label().endsWith("PRIVATE KEY")) {
+        keys.add(PublicKeys.derive(privateKey(pem, origin), origin));
+      }
+    }
+    if (keys.isEmpty()) {
+      throw new PkiException(origin + ": contains no PEM public key, private key or certificate");
+    }
+    return keys.stream().distinct().toList();
   }
 
   /** Parses the first public key (SubjectPublicKeyInfo) in the text. */

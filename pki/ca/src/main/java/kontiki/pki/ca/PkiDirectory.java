@@ -39,30 +39,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate sets of one cluster on disk: {@code SET/ca.crt, ca.key, NAME.crt, NAME.key} for
- * each {@link CertificateSet}, and {@code service-account.key, .pub}. Only the owner can read keys,
- * and every file is written atomically.
+ * The certificate sets of one cluster on disk. Only the owner can read keys, and every file is
+ * written atomically.
  *
  * <p>{@link #create} creates missing files and reissues invalid leaf certificates; it never
  * replaces a CA. Thread-safe; a file lock serializes concurrent processes.
  */
-public final class PkiDirectory {
-  /**
-   * The certificate in the node set that control-plane components use to serve and call health
-   * endpoints. No key of that set can impersonate an API server.
-   */
-  public static final String HEALTH = "health";
-
-  /** The name of a certificate that only a cluster migrated from kubeadm has. */
-  public static final String KUBEADM_KUBELET_CLIENT = "kubeadm-kubelet-client";
+public final class PkiDirectory extends PkiLayout {
 
   private static final Logger LOG = LoggerFactory.getLogger(PkiDirectory.class);
 
-  private final Path root;
   private final CaStore caStore = new CaStore(this);
 
   private PkiDirectory(Path root) {
-    this.root = root;
+    super(root);
   }
 
   /** Opens the directory, creating it if needed, to receive certificates signed by other hosts. */
@@ -120,10 +110,6 @@ public final class PkiDirectory {
         });
   }
 
-  public Path root() {
-    return root;
-  }
-
   /**
    * Makes an existing CA the CA of a set.
    *
@@ -148,7 +134,7 @@ public final class PkiDirectory {
     PkiDirectoryLock.withLock(
         this,
         () -> {
-          PkiFiles.createDirectories(root.resolve(set.directory()));
+          PkiFiles.createDirectories(root().resolve(set.directory()));
           PkiFiles.writePublic(
               caCertificate(set), caStore.stream().map(Pem::encode).collect(Collectors.joining()));
           return set;
@@ -168,8 +154,8 @@ public final class PkiDirectory {
     PkiDirectoryLock.withLock(
         this,
         () -> {
-          PkiFiles.createDirectories(root.resolve(set.directory()));
-          Path combinedFile = root.resolve(set.directory()).resolve(name + ".pem");
+          PkiFiles.createDirectories(root().resolve(set.directory()));
+          Path combinedFile = root().resolve(set.directory()).resolve(name + ".pem");
           PkiFiles.writePrivate(combinedFile, certificate + keyRequest.key());
           for (Path link : List.of(certificate(set, name), key(set, name))) {
             if (!Files.isSymbolicLink(link)) {
@@ -182,40 +168,9 @@ public final class PkiDirectory {
         });
   }
 
-  /** Returns the path of the set's CA bundle. */
-  public Path caCertificate(CertificateSet set) {
-    return root.resolve(set.directory()).resolve("ca.crt");
-  }
-
   /** Returns the PEM bundle with which other programs verify the set's servers. */
   public String bundleForClients(CertificateSet set) throws IOException {
     return CaChain.bundleForClients(caCertificate(set));
-  }
-
-  public Path caKey(CertificateSet set) {
-    return root.resolve(set.directory()).resolve("ca.key");
-  }
-
-  public Path certificate(CertificateSet set, String name) {
-    return root.resolve(set.directory()).resolve(name + ".crt");
-  }
-
-  public Path key(CertificateSet set, String name) {
-    return root.resolve(set.directory()).resolve(name + ".key");
-  }
-
-  /** Returns the path of the RSA key (RS256) that signs service-account tokens. */
-  public Path serviceAccountKey() {
-    return serviceAccountKey(root);
-  }
-
-  /** Returns the path of that key in a directory, without accessing the disk. */
-  public static Path serviceAccountKey(Path root) {
-    return root.resolve("service-account.key");
-  }
-
-  public Path serviceAccountPublicKey() {
-    return root.resolve("service-account.pub");
   }
 
   private void issue(Set<CertificateSet> sets, List<LeafCertificateSpec> leaves, Instant now)

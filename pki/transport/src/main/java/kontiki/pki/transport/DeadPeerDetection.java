@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import jdk.net.ExtendedSocketOptions;
 import kontiki.base.Internal;
 import kontiki.base.platform.Platform;
-import kontiki.pki.transport.internal.proxy.ProxyDialer;
+import kontiki.pki.transport.internal.proxy.UrlPort;
 import kontiki.pki.transport.internal.tcp.ChannelMonitor;
 import kontiki.pki.transport.internal.tcp.PeerTimeout;
 import kontiki.pki.transport.internal.tcp.SocketMonitor;
@@ -86,7 +86,7 @@ public final class DeadPeerDetection {
       return;
     }
     if (!address.isLoopbackAddress()) {
-      sockets.expect(new InetSocketAddress(address, ProxyDialer.port(server)));
+      sockets.expect(new InetSocketAddress(address, UrlPort.of(server)));
     }
   }
 

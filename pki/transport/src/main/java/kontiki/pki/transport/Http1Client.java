@@ -28,6 +28,7 @@ import javax.net.ssl.SSLHandshakeException;
 import kontiki.base.Internal;
 import kontiki.base.net.FailureCauses;
 import kontiki.pki.transport.internal.proxy.ProxyDialer;
+import kontiki.pki.transport.internal.proxy.UrlPort;
 import kontiki.pki.transport.internal.tls.TlsMaterial;
 import org.jspecify.annotations.Nullable;
 
@@ -172,7 +173,7 @@ public final class Http1Client implements AutoCloseable {
     Connection connection;
     try {
       String name = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-      int port = ProxyDialer.port(server);
+      int port = UrlPort.of(server);
       connection =
           new Connection(
               with, CommandTls.connect(with, name, port, "http/1.1", () -> dialer.dial(timeout)));

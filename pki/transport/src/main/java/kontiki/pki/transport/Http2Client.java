@@ -81,7 +81,9 @@ public final class Http2Client implements AutoCloseable {
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        return connections.reserveStream(deadline).send(head, body, deadline).awaitResponse();
+        Http2ClientStream stream = connections.reserveStream(deadline).send(head, body, deadline);
+        Http2ClientStream.Head response = stream.awaitHead();
+        return new Response(response.status(), response.headers(), stream);
       } catch (Http2ClientStream.RefusedException refused) {
         if (attempt == MAX_ATTEMPTS) {
           throw refused;

@@ -2,6 +2,7 @@ package kontiki.integration.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.graph.Graph;
 import com.google.common.graph.GraphBuilder;
 import com.google.common.graph.Graphs;
 import com.google.common.graph.MutableGraph;
@@ -74,8 +75,30 @@ class ModuleDependencyTest {
           .filter(target -> !target.equals(origin.packageName()))
           .forEach(target -> uses.putEdge(origin.packageName(), target));
     }
+    assertThat(uses.edges()).isNotEmpty();
+    assertNoCycles(uses);
+  }
+
+  /** Also covers the modules whose packages have cycles, such as an API and its internal code. */
+  @ParameterizedTest
+  @MethodSource("modules")
+  void importsBetweenFilesHaveNoCycles(ModuleGraph.Module module) throws IOException {
+    Pattern imported = Pattern.compile("(?m)^import (?:static )?(kontiki[a-z0-9.]+[A-Z]\\w*)");
+    Path sources = ModuleGraph.ROOT.resolve(module.directory() + "/src/main/java");
+    MutableGraph<String> imports = GraphBuilder.directed().build();
+    for (Path file : ModuleGraph.javaFiles(sources)) {
+      String name = sources.relativize(file).toString().replace(".java", "").replace('/', '.');
+      imported
+          .matcher(Files.readString(file))
+          .results()
+          .filter(found -> !found.group(1).equals(name))
+          .forEach(found -> imports.putEdge(name, found.group(1)));
+    }
+    assertNoCycles(imports);
+  }
+
+  private static void assertNoCycles(Graph<String> uses) {
     assertThat(uses.edges())
-        .isNotEmpty()
         .filteredOn(edge -> Graphs.reachableNodes(uses, edge.target()).contains(edge.source()))
         .as("the dependencies that are part of a cycle")
         .isEmpty();

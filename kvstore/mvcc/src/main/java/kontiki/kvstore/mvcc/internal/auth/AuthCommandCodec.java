@@ -15,11 +15,10 @@ import kontiki.kvstore.api.pb.AuthUserDeleteRequest;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.api.pb.AuthUserRevokeRoleRequest;
 import kontiki.kvstore.mvcc.AuthCommand;
-import kontiki.kvstore.mvcc.Entry;
 
 /**
- * Encodes an {@link AuthCommand} inside an {@link Entry}: its kind (1 byte), then its request or
- * string fields.
+ * Encodes an {@link AuthCommand} inside a log entry: its kind (1 byte), then its request or string
+ * fields.
  */
 public final class AuthCommandCodec {
   private static final int ENABLE = 1;

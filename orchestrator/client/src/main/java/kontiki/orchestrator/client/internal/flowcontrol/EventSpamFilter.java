@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import kontiki.orchestrator.client.EventRecorder;
 
 /**
  * Rate-limits a component's events per object and type, as client-go does: a burst of {@link
@@ -15,6 +14,7 @@ public final class EventSpamFilter {
   static final int BURST = 25;
   static final Duration REFILL_INTERVAL = Duration.ofMinutes(5);
 
+  private static final int MAX_OBJECTS = 4096;
   private static final Duration FULL_REFILL_TIME = REFILL_INTERVAL.multipliedBy(BURST);
 
   /** For each object, the time up to which its tokens are consumed. Never later than now. */
@@ -24,7 +24,7 @@ public final class EventSpamFilter {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Instant> eldest) {
-          return size() > EventRecorder.MAX_REMEMBERED;
+          return size() > MAX_OBJECTS;
         }
       };
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.PkiLayout;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class CaStore {
   private static final Logger LOG = LoggerFactory.getLogger(CaStore.class);
 
-  private final PkiDirectory directory;
+  private final PkiLayout directory;
 
-  public CaStore(PkiDirectory directory) {
+  public CaStore(PkiLayout directory) {
     this.directory = directory;
   }
 

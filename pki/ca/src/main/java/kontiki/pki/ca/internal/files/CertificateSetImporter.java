@@ -14,8 +14,8 @@ import kontiki.pki.ca.CaChain;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.PkiLayout;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Invalid input is rejected and changes nothing. Thread-safe.
  */
 public final class CertificateSetImporter {
-  private final PkiDirectory directory;
+  private final PkiLayout directory;
   private final CaStore caStore;
   private final CertificateSet set;
 
-  public CertificateSetImporter(PkiDirectory directory, CertificateSet set) {
+  public CertificateSetImporter(PkiLayout directory, CertificateSet set) {
     this.directory = directory;
     this.caStore = new CaStore(directory);
     this.set = set;

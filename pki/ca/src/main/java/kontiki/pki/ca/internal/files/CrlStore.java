@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.PkiLayout;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.PemBlocks;
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * the processes that trust the CA read it too. Thread-safe.
  */
 public final class CrlStore {
-  private final PkiDirectory directory;
+  private final PkiLayout directory;
   private final CaStore caStore;
 
-  public CrlStore(PkiDirectory directory) {
+  public CrlStore(PkiLayout directory) {
     this.directory = directory;
     this.caStore = new CaStore(directory);
   }

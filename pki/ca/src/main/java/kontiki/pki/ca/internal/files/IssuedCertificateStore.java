@@ -5,14 +5,14 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.IssuedCertificate;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiLayout;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
@@ -20,14 +20,17 @@ import kontiki.pki.ca.internal.x509.SubjectIdentity;
  * SET/issued}. The copies allow listing and revoking certificates without the original files.
  * {@code SET/signed} has the certificates that are only kept for revocation, because they are
  * replaced routinely: those from CSRs, and the administrator's earlier ones. Copies are deleted
- * after {@link IssuedCertificate#RETENTION}. Changes are made under the directory lock.
+ * after {@link #RETENTION}. Changes are made under the directory lock.
  */
 public final class IssuedCertificateStore {
+  /** How long a certificate is found after its expiry, which does not close its connections. */
+  private static final Duration RETENTION = Duration.ofDays(1);
+
   private static final String EXTENSION = ".crt";
 
-  private final PkiDirectory directory;
+  private final PkiLayout directory;
 
-  public IssuedCertificateStore(PkiDirectory directory) {
+  public IssuedCertificateStore(PkiLayout directory) {
     this.directory = directory;
   }
 
@@ -39,6 +42,11 @@ public final class IssuedCertificateStore {
     return issuedDirectory(set).resolveSibling("signed");
   }
 
+  /** Returns whether the copy of a certificate with this expiry time is still needed. */
+  public static boolean isRetained(Instant notAfter, Instant now) {
+    return notAfter.isAfter(now.minus(RETENTION));
+  }
+
   /** Converts a name to a file name, replacing unsafe characters with underscores. */
   public static String fileName(String name) {
     return name.replaceAll("[^A-Za-z0-9._@:-]|^\\.", "_");
@@ -48,7 +56,7 @@ public final class IssuedCertificateStore {
       throws IOException {
     PkiFiles.createDirectories(issuedDirectory(set));
     for (Path file : files(issuedDirectory(set))) {
-      if (!IssuedCertificate.of(PkiFiles.certificate(file)).isRetained(now)) {
+      if (!isRetained(PkiFiles.certificate(file).getNotAfter().toInstant(), now)) {
         Files.delete(file);
       }
     }
@@ -63,7 +71,7 @@ public final class IssuedCertificateStore {
       throws IOException {
     PkiFiles.createDirectories(signedDirectory(set));
     // There may be thousands, so the names start with the expiry time and no file is read.
-    String oldest = timePrefix(now.minus(IssuedCertificate.RETENTION));
+    String oldest = timePrefix(now.minus(RETENTION));
     for (Path file : files(signedDirectory(set))) {
       if (file.getFileName().toString().compareTo(oldest) < 0) {
         Files.delete(file);

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.base.files.FileErrors;
 import kontiki.base.files.LockFiles;
-import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiLayout;
 
 /** Serializes changes to a PKI directory among threads and processes. */
 public final class PkiDirectoryLock {
@@ -24,7 +24,7 @@ public final class PkiDirectoryLock {
   }
 
   /** Runs an action under the directory lock, which is reentrant. */
-  public static <T> T withLock(PkiDirectory directory, LockedAction<T> action) {
+  public static <T> T withLock(PkiLayout directory, LockedAction<T> action) {
     Path root = directory.root();
     ReentrantLock threadLock =
         LOCKS.computeIfAbsent(root.toAbsolutePath().normalize(), _ -> new ReentrantLock());

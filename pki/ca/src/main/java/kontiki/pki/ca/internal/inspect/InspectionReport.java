@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
-import kontiki.pki.ca.internal.x509.ParsedCsr;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /** Describes the certificates, CSRs, CRLs and keys in a file. Single-use; not thread-safe. */
@@ -70,13 +70,13 @@ public final class InspectionReport {
     }
   }
 
-  private void add(ParsedCsr request) {
+  private void add(CertificateRequest request) {
     lines.add("a certificate signing request");
-    addField("subject", SubjectIdentity.of(request).toString());
+    addField("subject", SubjectIdentity.of(request.csr()).toString());
     for (NameKind kind : Set.copyOf(request.nameKinds()).stream().sorted().toList()) {
       addField("SANs", String.join(", ", request.names(kind)));
     }
-    addField("key", CertificateDescriber.describeKey(request.key()));
+    addField("key", CertificateDescriber.describeKey(request.csr().key()));
   }
 
   private void add(X509CRL crl) {

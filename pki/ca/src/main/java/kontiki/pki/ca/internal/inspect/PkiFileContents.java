@@ -24,6 +24,7 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
@@ -31,7 +32,6 @@ import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.EncryptedKey;
 import kontiki.pki.ca.internal.files.Pkcs12Codec;
 import kontiki.pki.ca.internal.x509.KeyCodec;
-import kontiki.pki.ca.internal.x509.ParsedCsr;
 import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.bouncycastle.asn1.ASN1Object;
 import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
@@ -46,7 +46,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
  */
 public record PkiFileContents(
     List<X509Certificate> certificates,
-    List<ParsedCsr> requests,
+    List<CertificateRequest> requests,
     List<X509CRL> crls,
     List<PrivateKey> keys,
     List<PublicKey> publicKeys,
@@ -59,7 +59,7 @@ public record PkiFileContents(
 
   private static final class Builder {
     private final List<X509Certificate> certificates = new ArrayList<>();
-    private final List<ParsedCsr> requests = new ArrayList<>();
+    private final List<CertificateRequest> requests = new ArrayList<>();
     private final List<X509CRL> crls = new ArrayList<>();
     private final List<PrivateKey> keys = new ArrayList<>();
     private final List<PublicKey> publicKeys = new ArrayList<>();
@@ -126,7 +126,7 @@ public record PkiFileContents(
                   + " `openssl x509`");
       case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST" ->
           builder.requests.add(
-              ParsedCsr.parse(PemBlocks.encode("CERTIFICATE REQUEST", block.der())));
+              CertificateRequest.parse(PemBlocks.encode("CERTIFICATE REQUEST", block.der())));
       case "X509 CRL" -> builder.crls.addAll(Revocations.parse(block.der(), origin));
       case "ENCRYPTED PRIVATE KEY" -> builder.encryptedKeys.add(new EncryptedKey(pem, origin));
       case PemBlocks.LEGACY_ENCRYPTED_KEY ->
@@ -166,7 +166,8 @@ public record PkiFileContents(
             () -> builder.certificates.addAll(certificates(der, origin)),
             () -> builder.crls.addAll(Revocations.parse(der, origin)),
             () ->
-                builder.requests.add(ParsedCsr.parse(PemBlocks.encode("CERTIFICATE REQUEST", der))),
+                builder.requests.add(
+                    CertificateRequest.parse(PemBlocks.encode("CERTIFICATE REQUEST", der))),
             () -> builder.keys.add(KeyCodec.pkcs1(der, origin)),
             () -> builder.keys.add(KeyCodec.sec1(der, origin)));
     for (Runnable reader : readers) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
-import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.PkiLayout;
 
 /**
  * Specifies one leaf certificate of a set: its file name, subject, usage and SANs.
@@ -124,7 +124,7 @@ public record LeafCertificateSpec(
   public static List<String> requiredNames(CertificateSet set) {
     return switch (set) {
       case STORE_PEER -> List.of();
-      case NODE -> List.of(PkiDirectory.HEALTH);
+      case NODE -> List.of(PkiLayout.HEALTH);
       case STORE_CLIENT -> List.of("apiserver", "kv");
       case API_SERVER ->
           List.of(
@@ -137,7 +137,7 @@ public record LeafCertificateSpec(
   public static LeafCertificateSpec kubeadmKubeletClient() {
     return client(
         CertificateSet.API_SERVER,
-        PkiDirectory.KUBEADM_KUBELET_CLIENT,
+        PkiLayout.KUBEADM_KUBELET_CLIENT,
         "kube-apiserver-kubelet-client");
   }
 
@@ -154,7 +154,7 @@ public record LeafCertificateSpec(
     leaves.add(client(set, "front-proxy", "front-proxy-client"));
     leaves.add(
         client(CertificateSet.API_SERVER_NODE, "apiserver", "kube-apiserver-kubelet-client"));
-    String health = PkiDirectory.HEALTH;
+    String health = PkiLayout.HEALTH;
     leaves.add(leaf(CertificateSet.NODE, health, Use.PEER, withLoopback(health, List.of())));
   }
 

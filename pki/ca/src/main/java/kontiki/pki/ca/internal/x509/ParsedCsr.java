@@ -7,11 +7,8 @@ import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
-import kontiki.pki.ca.CertificateRequest;
-import kontiki.pki.ca.CertificateRequest.NameKind;
 import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
 import org.bouncycastle.asn1.ASN1OctetString;
@@ -34,6 +31,9 @@ public final class ParsedCsr {
   private final PublicKey key;
   private final CertificateSubject parsedSubject;
 
+  /** A subject alternative name, with its tag in the GeneralName of RFC 5280. */
+  public record San(int tag, String text) {}
+
   private ParsedCsr(
       PKCS10CertificationRequest request, PublicKey key, CertificateSubject parsedSubject) {
     this.parsedSubject = parsedSubject;
@@ -41,7 +41,7 @@ public final class ParsedCsr {
     this.key = key;
   }
 
-  /** Parses and verifies a CSR, as described at {@link CertificateRequest#parse}. */
+  /** Throws a PkiException unless the text is a CSR that is signed with its own key. */
   public static ParsedCsr parse(String pem) {
     try (PEMParser parser = new PEMParser(new StringReader(pem))) {
       if (!(parser.readObject() instanceof PKCS10CertificationRequest request)) {
@@ -58,9 +58,7 @@ public final class ParsedCsr {
               CertificateSubject.of(new X500Principal(request.getSubject().getEncoded())));
       // Fields are decoded lazily. Decode them now so that a malformed CSR fails here.
       var _ = parsed.commonName();
-      for (NameKind kind : parsed.nameKinds()) {
-        var _ = parsed.names(kind);
-      }
+      var _ = parsed.sans();
       return parsed;
     } catch (PkiException e) {
       throw e;
@@ -83,37 +81,22 @@ public final class ParsedCsr {
     return parsedSubject;
   }
 
-  private static int tag(NameKind kind) {
-    return switch (kind) {
-      case EMAIL -> GeneralName.rfc822Name;
-      case DNS -> GeneralName.dNSName;
-      case URI -> GeneralName.uniformResourceIdentifier;
-      case IP -> GeneralName.iPAddress;
-    };
-  }
-
-  /** Returns the types of the requested SANs. Unknown types are skipped. */
-  public List<NameKind> nameKinds() {
-    List<NameKind> kinds = new ArrayList<>();
-    Extension names = names();
-    if (names != null) {
-      for (GeneralName name : GeneralNames.getInstance(names.getParsedValue()).getNames()) {
-        Arrays.stream(NameKind.values()).filter(k -> tag(k) == name.getTagNo()).forEach(kinds::add);
-      }
-    }
-    return kinds;
-  }
-
-  /** Returns the requested SANs of one type, with IP addresses in their usual text form. */
-  public List<String> names(NameKind kind) {
+  /** Returns the requested email addresses, DNS names, URIs and IP addresses, in order. */
+  public List<San> sans() {
     Extension names = names();
     if (names == null) {
       return List.of();
     }
-    return Arrays.stream(GeneralNames.getInstance(names.getParsedValue()).getNames())
-        .filter(name -> name.getTagNo() == tag(kind))
-        .map(name -> kind == NameKind.IP ? address(name) : name.getName().toString())
-        .toList();
+    List<San> sans = new ArrayList<>();
+    for (GeneralName name : GeneralNames.getInstance(names.getParsedValue()).getNames()) {
+      switch (name.getTagNo()) {
+        case GeneralName.rfc822Name, GeneralName.dNSName, GeneralName.uniformResourceIdentifier ->
+            sans.add(new San(name.getTagNo(), name.getName().toString()));
+        case GeneralName.iPAddress -> sans.add(new San(name.getTagNo(), address(name)));
+        default -> {}
+      }
+    }
+    return sans;
   }
 
   private static String address(GeneralName name) {

@@ -10,35 +10,13 @@ import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.KeySpec;
 import java.security.spec.RSAPublicKeySpec;
-import java.util.ArrayList;
-import java.util.List;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import org.bouncycastle.jcajce.provider.asymmetric.util.EC5Util;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
-/** Extracts public keys. Stateless. */
+/** Derives public keys from private keys. Stateless. */
 public final class PublicKeys {
   private PublicKeys() {}
-
-  /** Implements {@link Pem#publicKeys}. */
-  public static List<PublicKey> parse(String text, String origin) {
-    List<PublicKey> keys = new ArrayList<>();
-    for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
-      String pem = PemBlocks.encode(block.label(), block.der());
-      if (block.label().equals("PUBLIC KEY")) {
-        keys.add(Pem.publicKey(pem, origin));
-      } else if (block.label().equals("CERTIFICATE")) {
-        keys.add(Pem.certificates(pem, origin).getFirst().getPublicKey());
-      } else if (block.label().endsWith("PRIVATE KEY")) {
-        keys.add(derive(Pem.privateKey(pem, origin), origin));
-      }
-    }
-    if (keys.isEmpty()) {
-      throw new PkiException(origin + ": contains no PEM public key, private key or certificate");
-    }
-    return keys.stream().distinct().toList();
-  }
 
   /** Derives the public key of an RSA or ECDSA key. */
   public static PublicKey derive(PrivateKey key, String origin) {

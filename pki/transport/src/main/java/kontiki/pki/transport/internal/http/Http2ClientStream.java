@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.pki.transport.Headers;
-import kontiki.pki.transport.Http2Client;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,7 @@ public final class Http2ClientStream extends InputStream {
   private final Deque<byte[]> chunks = new ArrayDeque<>(2);
   private int chunkOffset;
   private int unacknowledgedBytes;
-  private Http2Client.@Nullable Response response;
+  private @Nullable Head response;
   private int status;
   private @Nullable Http2Headers lastHeaders;
   private boolean ended;
@@ -51,6 +50,9 @@ public final class Http2ClientStream extends InputStream {
       super("the server refused the request: it is overloaded or shutting down");
     }
   }
+
+  /** The start of a response, whose body is this stream. */
+  public record Head(int status, Headers headers) {}
 
   /** A complete response. The last headers are its trailers, if it has any. */
   public record WholeResponse(int status, Http2Headers lastHeaders, byte[] body) {}
@@ -70,7 +72,7 @@ public final class Http2ClientStream extends InputStream {
         if (status < 200) {
           return;
         }
-        response = isUnary ? null : new Http2Client.Response(status, fields(head), this);
+        response = isUnary ? null : new Head(status, fields(head));
       }
       lastHeaders = head;
       onFrame(end);
@@ -151,7 +153,7 @@ public final class Http2ClientStream extends InputStream {
   }
 
   /** Waits for the headers. An interrupt cancels the request. */
-  public Http2Client.Response awaitResponse() throws IOException, InterruptedException {
+  public Head awaitHead() throws IOException, InterruptedException {
     lock.lock();
     try {
       while (response == null) {

@@ -17,7 +17,6 @@ import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * name. Immutable.
  */
 public final class ProxyDialer {
-  private static final Map<String, Integer> DEFAULT_PORTS =
-      Map.of("http", 80, "https", 443, "socks5", 1080);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   // RFC 1928 and RFC 1929.
@@ -53,9 +50,7 @@ public final class ProxyDialer {
    * @throws IllegalArgumentException if the proxy's URL has no host or an unsupported scheme
    */
   public ProxyDialer(URI server, @Nullable URI proxy) {
-    if (proxy != null
-        && (proxy.getHost() == null
-            || !DEFAULT_PORTS.containsKey(String.valueOf(proxy.getScheme())))) {
+    if (proxy != null && (proxy.getHost() == null || !UrlPort.hasKnownScheme(proxy))) {
       throw new IllegalArgumentException(
           "the proxy URL must be http://HOST, https://HOST or socks5://HOST");
     }
@@ -67,14 +62,10 @@ public final class ProxyDialer {
   public static URI origin(URI server, @Nullable String serverName) {
     String host = serverName == null ? server.getHost() : serverName;
     try {
-      return new URI("https", null, host, port(server), null, null, null);
+      return new URI("https", null, host, UrlPort.of(server), null, null, null);
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException("'" + host + "' is not a valid server name", e);
     }
-  }
-
-  public static int port(URI url) {
-    return url.getPort() >= 0 ? url.getPort() : DEFAULT_PORTS.getOrDefault(url.getScheme(), 0);
   }
 
   /** Returns a socket whose next bytes go to the server, without a read timeout. */
@@ -90,7 +81,7 @@ public final class ProxyDialer {
     Socket socket = SocketChannel.open().socket();
     try {
       int millis = (int) Math.max(1, timeout.toMillis());
-      socket.connect(new InetSocketAddress(first.getHost(), port(first)), millis);
+      socket.connect(new InetSocketAddress(first.getHost(), UrlPort.of(first)), millis);
       socket.setTcpNoDelay(true);
       DeadPeerDetection.enable(socket);
       socket.setSoTimeout(millis);
@@ -105,7 +96,7 @@ public final class ProxyDialer {
       return socket;
     } catch (IOException e) {
       socket.close();
-      String hop = proxy == null ? "" : "proxy " + first.getHost() + ":" + port(first) + ": ";
+      String hop = proxy == null ? "" : "proxy " + first.getHost() + ":" + UrlPort.of(first) + ": ";
       throw (IOException) new ConnectException(hop + reason(e, timeout)).initCause(e);
     }
   }
@@ -128,7 +119,7 @@ public final class ProxyDialer {
     }
     SSLSocket socket =
         (SSLSocket)
-            context.getSocketFactory().createSocket(tcp, proxy.getHost(), port(proxy), true);
+            context.getSocketFactory().createSocket(tcp, proxy.getHost(), UrlPort.of(proxy), true);
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
@@ -136,7 +127,7 @@ public final class ProxyDialer {
   }
 
   private void httpConnect(Socket socket, @Nullable String userInfo) throws IOException {
-    String target = server.getHost() + ":" + port(server);
+    String target = server.getHost() + ":" + UrlPort.of(server);
     String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n";
     if (userInfo != null) {
       byte[] credentials = (userInfo.contains(":") ? userInfo : userInfo + ":").getBytes(UTF_8);
@@ -170,7 +161,7 @@ public final class ProxyDialer {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     request.writeBytes(new byte[] {SOCKS_VERSION, CONNECT, 0, DOMAIN_NAME});
     writeField(request, server.getHost().replaceAll("[\\[\\]]", ""));
-    new DataOutputStream(request).writeShort(port(server));
+    new DataOutputStream(request).writeShort(UrlPort.of(server));
     request.writeTo(socket.getOutputStream());
 
     byte[] reply = new byte[4];

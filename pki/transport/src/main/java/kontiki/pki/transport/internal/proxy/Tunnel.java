@@ -124,8 +124,7 @@ public final class Tunnel implements AutoCloseable {
         throw new ConnectException(status[2]);
       }
       return server.getScheme().equals("https")
-          ? tls.getSocketFactory()
-              .createSocket(socket, server.getHost(), ProxyDialer.port(server), true)
+          ? tls.getSocketFactory().createSocket(socket, server.getHost(), UrlPort.of(server), true)
           : socket;
     } catch (IOException e) {
       socket.close();
@@ -134,7 +133,7 @@ public final class Tunnel implements AutoCloseable {
   }
 
   private static String address(URI url) {
-    return url.getHost() + ":" + ProxyDialer.port(url);
+    return url.getHost() + ":" + UrlPort.of(url);
   }
 
   private void acceptAll() {

@@ -11,7 +11,6 @@ import kontiki.pki.ca.HostNames;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.transport.Admission;
-import kontiki.pki.transport.GrpcPeer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -64,7 +63,7 @@ public record PeerCertificateCheck(
     try {
       return CertificateSubject.of(certificate).user();
     } catch (PkiException ambiguous) {
-      LoggerFactory.getLogger(GrpcPeer.class)
+      LoggerFactory.getLogger(PeerCertificateCheck.class)
           .warn("a client certificate names no user: {}", ambiguous.getMessage());
       return "";
     }
