@@ -121,7 +121,7 @@ final class ContainerdSnapshotClient {
   }
 
   private SnapshotsGrpc.SnapshotsBlockingStub stubWithDeadline() {
-    return stub.withDeadlineAfter(CriClient.QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return stub.withDeadlineAfter(CriConnection.QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static SnapshotRequest request(String snapshotter, String key) {

@@ -1,24 +1,13 @@
 package kontiki.node.cri;
 
-import com.google.common.util.concurrent.Uninterruptibles;
+import static kontiki.node.cri.CriConnection.MUTATION_TIMEOUT_SECONDS;
+
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import kontiki.node.cri.pb.*;
-import kontiki.node.cri.pb.ContentGrpc;
-import kontiki.node.cri.pb.ReadContentRequest;
-import kontiki.node.cri.pb.RuntimeConfigRequest;
-import kontiki.node.cri.pb.RuntimeConfigResponse;
 
 /**
  * A {@link CriRuntime} client over a Unix socket. It uses one connection and reconnects
@@ -26,13 +15,6 @@ import kontiki.node.cri.pb.RuntimeConfigResponse;
  * deadline. Thread-safe.
  */
 public final class CriClient implements CriRuntime, AutoCloseable {
-  /** The timeout for read-only calls. */
-  static final int QUERY_TIMEOUT_SECONDS = 20;
-
-  private static final int MAX_IMAGE_CONFIG_BYTES = 1 << 20;
-
-  /** The timeout for mutating calls; matches the kubelet's default runtime request timeout. */
-  static final int MUTATION_TIMEOUT_SECONDS = 120;
 
   /** Creating a sandbox calls CNI plugins, which may be serialized. */
   static final int SANDBOX_TIMEOUT_SECONDS = 240;
@@ -49,16 +31,14 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   /** Added to the deadline of a call whose timeout the runtime enforces itself. */
   static final int GRACE_SECONDS = 10;
 
-  private final ManagedChannel channel;
-  private final UnixSockets sockets;
+  private final CriConnection connection;
   private final ContainerdSnapshotClient snapshots;
   private final Duration pullProgressTimeout;
 
-  private CriClient(ManagedChannel channel, UnixSockets sockets, Duration pullProgressTimeout) {
+  private CriClient(Path socket, Duration pullProgressTimeout) {
     this.pullProgressTimeout = pullProgressTimeout;
-    this.channel = channel;
-    this.sockets = sockets;
-    this.snapshots = new ContainerdSnapshotClient(channel);
+    this.connection = new CriConnection(socket);
+    this.snapshots = new ContainerdSnapshotClient(connection.channel());
   }
 
   /**
@@ -77,8 +57,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   /** Opens a client whose image pulls fail after the given time without progress. */
   public static CriClient open(Path socket, Duration pullProgressTimeout) {
-    UnixSockets sockets = new UnixSockets("cri");
-    return new CriClient(sockets.channel(socket), sockets, pullProgressTimeout);
+    return new CriClient(socket, pullProgressTimeout);
   }
 
   /** Takes an endpoint in the format of {@code --container-runtime-endpoint}. */
@@ -96,22 +75,18 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   @Override
   public VersionResponse version() {
-    return runtime(
-        QUERY_TIMEOUT_SECONDS, stub -> stub.version(VersionRequest.getDefaultInstance()));
+    return connection.query(stub -> stub.version(VersionRequest.getDefaultInstance()));
   }
 
   @Override
   public StatusResponse status(boolean verbose) {
-    return runtime(
-        QUERY_TIMEOUT_SECONDS,
+    return connection.query(
         stub -> stub.status(StatusRequest.newBuilder().setVerbose(verbose).build()));
   }
 
   @Override
   public RuntimeConfigResponse runtimeConfig() {
-    return runtime(
-        QUERY_TIMEOUT_SECONDS,
-        stub -> stub.runtimeConfig(RuntimeConfigRequest.getDefaultInstance()));
+    return connection.query(stub -> stub.runtimeConfig(RuntimeConfigRequest.getDefaultInstance()));
   }
 
   @Override
@@ -121,34 +96,33 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setConfig(config)
             .setRuntimeHandler(runtimeHandler)
             .build();
-    return uninterruptibly(SANDBOX_TIMEOUT_SECONDS, stub -> stub.runPodSandbox(request))
+    return connection
+        .uninterruptibly(SANDBOX_TIMEOUT_SECONDS, stub -> stub.runPodSandbox(request))
         .getPodSandboxId();
   }
 
   @Override
   public void stopPodSandbox(String sandboxId) {
     var request = StopPodSandboxRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    tearDown(
-        sandboxId, () -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.stopPodSandbox(request)));
+    tearDown(sandboxId, () -> connection.mutate(stub -> stub.stopPodSandbox(request)));
   }
 
   @Override
   public void removePodSandbox(String sandboxId) {
     var request = RemovePodSandboxRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    tearDown(
-        sandboxId, () -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.removePodSandbox(request)));
+    tearDown(sandboxId, () -> connection.mutate(stub -> stub.removePodSandbox(request)));
   }
 
   @Override
   public PodSandboxStatus podSandboxStatus(String sandboxId) {
     var request = PodSandboxStatusRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.podSandboxStatus(request)).getStatus();
+    return connection.query(stub -> stub.podSandboxStatus(request)).getStatus();
   }
 
   @Override
   public List<PodSandbox> listPodSandboxes(PodSandboxFilter filter) {
     var request = ListPodSandboxRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listPodSandbox(request)).getItemsList();
+    return connection.query(stub -> stub.listPodSandbox(request)).getItemsList();
   }
 
   @Override
@@ -160,14 +134,15 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setConfig(config)
             .setSandboxConfig(sandboxConfig)
             .build();
-    return uninterruptibly(MUTATION_TIMEOUT_SECONDS, stub -> stub.createContainer(request))
+    return connection
+        .uninterruptibly(MUTATION_TIMEOUT_SECONDS, stub -> stub.createContainer(request))
         .getContainerId();
   }
 
   @Override
   public void startContainer(String containerId) {
     var request = StartContainerRequest.newBuilder().setContainerId(containerId).build();
-    uninterruptibly(MUTATION_TIMEOUT_SECONDS, stub -> stub.startContainer(request));
+    connection.uninterruptibly(MUTATION_TIMEOUT_SECONDS, stub -> stub.startContainer(request));
   }
 
   @Override
@@ -178,26 +153,27 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setTimeout(timeoutSeconds)
             .build();
     ignoreNotFound(() ->
-        runtime(MUTATION_TIMEOUT_SECONDS + timeoutSeconds, stub -> stub.stopContainer(request)));
+        connection.runtime(
+            MUTATION_TIMEOUT_SECONDS + timeoutSeconds, stub -> stub.stopContainer(request)));
   }
 
   @Override
   public void removeContainer(String containerId) {
     var request = RemoveContainerRequest.newBuilder().setContainerId(containerId).build();
-    ignoreNotFound(() -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.removeContainer(request)));
+    ignoreNotFound(() -> connection.mutate(stub -> stub.removeContainer(request)));
   }
 
   @Override
   public List<Container> listContainers(ContainerFilter filter) {
     var request = ListContainersRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listContainers(request)).getContainersList();
+    return connection.query(stub -> stub.listContainers(request)).getContainersList();
   }
 
   @Override
   public ContainerStatusResponse containerStatus(String containerId, boolean verbose) {
     var request =
         ContainerStatusRequest.newBuilder().setContainerId(containerId).setVerbose(verbose).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.containerStatus(request));
+    return connection.query(stub -> stub.containerStatus(request));
   }
 
   @Override
@@ -207,7 +183,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setContainerId(containerId)
             .setLinux(resources)
             .build();
-    runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.updateContainerResources(request));
+    connection.mutate(stub -> stub.updateContainerResources(request));
   }
 
   @Override
@@ -222,13 +198,13 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setLocation(location)
             .setTimeout(seconds)
             .build();
-    runtime(seconds, stub -> stub.checkpointContainer(request));
+    connection.runtime(seconds, stub -> stub.checkpointContainer(request));
   }
 
   @Override
   public void reopenContainerLog(String containerId) {
     var request = ReopenContainerLogRequest.newBuilder().setContainerId(containerId).build();
-    runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.reopenContainerLog(request));
+    connection.mutate(stub -> stub.reopenContainerLog(request));
   }
 
   @Override
@@ -240,50 +216,50 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setTimeout(timeoutSeconds)
             .build();
     long deadline = timeoutSeconds == 0 ? EXEC_TIMEOUT_SECONDS : timeoutSeconds + GRACE_SECONDS;
-    return runtime(
+    return connection.runtime(
         deadline, stub -> stub.withMaxInboundMessageSize(MAX_EXEC_OUTPUT_BYTES).execSync(request));
   }
 
   @Override
   public String exec(ExecRequest request) {
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.exec(request)).getUrl();
+    return connection.query(stub -> stub.exec(request)).getUrl();
   }
 
   @Override
   public String attach(AttachRequest request) {
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.attach(request)).getUrl();
+    return connection.query(stub -> stub.attach(request)).getUrl();
   }
 
   @Override
   public String portForward(String sandboxId, List<Integer> ports) {
     var request =
         PortForwardRequest.newBuilder().setPodSandboxId(sandboxId).addAllPort(ports).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.portForward(request)).getUrl();
+    return connection.query(stub -> stub.portForward(request)).getUrl();
   }
 
   @Override
   public List<ContainerStats> listContainerStats(ContainerStatsFilter filter) {
     var request = ListContainerStatsRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listContainerStats(request)).getStatsList();
+    return connection.query(stub -> stub.listContainerStats(request)).getStatsList();
   }
 
   @Override
   public List<PodSandboxStats> listPodSandboxStats(PodSandboxStatsFilter filter) {
     var request = ListPodSandboxStatsRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listPodSandboxStats(request)).getStatsList();
+    return connection.query(stub -> stub.listPodSandboxStats(request)).getStatsList();
   }
 
   @Override
   public List<Image> listImages() {
-    return image(
-            QUERY_TIMEOUT_SECONDS, stub -> stub.listImages(ListImagesRequest.getDefaultInstance()))
+    return connection
+        .queryImages(stub -> stub.listImages(ListImagesRequest.getDefaultInstance()))
         .getImagesList();
   }
 
   @Override
   public Optional<Image> imageStatus(ImageSpec image) {
     var request = ImageStatusRequest.newBuilder().setImage(image).build();
-    ImageStatusResponse response = image(QUERY_TIMEOUT_SECONDS, stub -> stub.imageStatus(request));
+    ImageStatusResponse response = connection.queryImages(stub -> stub.imageStatus(request));
     return response.hasImage() ? Optional.of(response.getImage()) : Optional.empty();
   }
 
@@ -293,31 +269,31 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     // containerd uses the credentials of its configuration only if the request has none at all.
     var request =
         (auth.equals(AuthConfig.getDefaultInstance()) ? builder : builder.setAuth(auth)).build();
+    ManagedChannel channel = connection.channel();
     PullWatchdog watchdog = new PullWatchdog(channel, this::imageFilesystems, pullProgressTimeout);
-    return call(() -> watchdog.await(ImageServiceGrpc.newFutureStub(channel).pullImage(request)))
+    return connection
+        .call(() -> watchdog.await(ImageServiceGrpc.newFutureStub(channel).pullImage(request)))
         .getImageRef();
   }
 
   @Override
   public void removeImage(ImageSpec image) {
     var request = RemoveImageRequest.newBuilder().setImage(image).build();
-    ignoreNotFound(() -> image(MUTATION_TIMEOUT_SECONDS, stub -> stub.removeImage(request)));
+    ignoreNotFound(
+        () -> connection.image(MUTATION_TIMEOUT_SECONDS, stub -> stub.removeImage(request)));
   }
 
   @Override
   public List<FilesystemUsage> imageFilesystems() {
-    return image(
-            QUERY_TIMEOUT_SECONDS,
-            stub -> stub.imageFsInfo(ImageFsInfoRequest.getDefaultInstance()))
+    return connection
+        .queryImages(stub -> stub.imageFsInfo(ImageFsInfoRequest.getDefaultInstance()))
         .getImageFilesystemsList();
   }
 
   @Override
   public List<FilesystemUsage> containerFilesystems() {
     var info =
-        image(
-            QUERY_TIMEOUT_SECONDS,
-            stub -> stub.imageFsInfo(ImageFsInfoRequest.getDefaultInstance()));
+        connection.queryImages(stub -> stub.imageFsInfo(ImageFsInfoRequest.getDefaultInstance()));
     return info.getContainerFilesystemsCount() > 0
         ? info.getContainerFilesystemsList()
         : info.getImageFilesystemsList();
@@ -326,44 +302,28 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   @Override
   public String verboseImageInfo(ImageSpec image) {
     var request = ImageStatusRequest.newBuilder().setImage(image).setVerbose(true).build();
-    return image(QUERY_TIMEOUT_SECONDS, stub -> stub.imageStatus(request))
-        .getInfoOrDefault("info", "");
+    return connection.queryImages(stub -> stub.imageStatus(request)).getInfoOrDefault("info", "");
   }
 
   @Override
   public List<ImageMount> holdFiles(String key, ImageSpec image) {
     String imageInfo = verboseImageInfo(image);
     String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems());
-    return call(() ->
+    return connection.call(() ->
         snapshots.getOrCreateView(snapshotter, key, ContainerdSnapshotClient.chainId(imageInfo)));
   }
 
-  /** In containerd, an image's ID is the digest of its configuration. */
   @Override
   public byte[] imageConfig(String imageId) {
-    var request = ReadContentRequest.newBuilder().setDigest(imageId).build();
-    return call(() -> {
-      ByteArrayOutputStream config = new ByteArrayOutputStream();
-      ContentGrpc.newBlockingStub(channel)
-          .withInterceptors(ContainerdSnapshotClient.criNamespace())
-          .withDeadlineAfter(QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-          .read(request)
-          .forEachRemaining(chunk -> {
-            if (config.size() + chunk.getData().size() > MAX_IMAGE_CONFIG_BYTES) {
-              throw new CriException(
-                  CriException.Reason.FAILED, "the image's configuration is larger than 1 MiB");
-            }
-            config.writeBytes(chunk.getData().toByteArray());
-          });
-      return config.toByteArray();
-    });
+    return connection.call(
+        () -> ContainerdContentClient.imageConfig(connection.channel(), imageId));
   }
 
   @Override
   public void releaseFiles(String key) {
     try {
       String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems());
-      call(() -> {
+      connection.call(() -> {
         snapshots.release(snapshotter, key);
         return key;
       });
@@ -377,80 +337,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   @Override
   public void close() {
-    channel.shutdownNow();
-    sockets.close();
-  }
-
-  private <T> T runtime(
-      long seconds, Function<RuntimeServiceGrpc.RuntimeServiceBlockingStub, T> call) {
-    return call(() ->
-        call.apply(
-            RuntimeServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(seconds, TimeUnit.SECONDS)));
-  }
-
-  /** Makes a call that an interrupt can prevent but not cancel. Keeps the interrupt status. */
-  private <T> T uninterruptibly(
-      long seconds, Function<RuntimeServiceGrpc.RuntimeServiceFutureStub, Future<T>> call) {
-    if (Thread.currentThread().isInterrupted()) {
-      throw new CriException(CriException.Reason.FAILED, "interrupted before the call was sent");
-    }
-    var stub =
-        RuntimeServiceGrpc.newFutureStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS);
-    return call(() -> {
-      try {
-        return Uninterruptibles.getUninterruptibly(call.apply(stub));
-      } catch (ExecutionException failed) {
-        throw Status.fromThrowable(failed).asRuntimeException();
-      }
-    });
-  }
-
-  private <T> T image(long seconds, Function<ImageServiceGrpc.ImageServiceBlockingStub, T> call) {
-    return call(() ->
-        call.apply(
-            ImageServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(seconds, TimeUnit.SECONDS)));
-  }
-
-  private <T> T call(Supplier<T> call) {
-    try {
-      return call.get();
-    } catch (StatusRuntimeException failure) {
-      CriException.Reason reason = reason(failure.getStatus());
-      if (reason == CriException.Reason.UNAVAILABLE) {
-        // Make the next call reconnect immediately instead of backing off.
-        channel.resetConnectBackoff();
-      }
-      String description = failure.getStatus().getDescription();
-      throw new CriException(
-          reason,
-          description == null ? failure.getStatus().getCode().toString() : description,
-          failure);
-    }
-  }
-
-  private static CriException.Reason reason(Status status) {
-    return switch (status.getCode()) {
-      case NOT_FOUND -> CriException.Reason.NOT_FOUND;
-      case UNAVAILABLE -> CriException.Reason.UNAVAILABLE;
-      case DEADLINE_EXCEEDED -> CriException.Reason.DEADLINE_EXCEEDED;
-      case UNIMPLEMENTED -> CriException.Reason.UNIMPLEMENTED;
-      case OK,
-          CANCELLED,
-          UNKNOWN,
-          INVALID_ARGUMENT,
-          ALREADY_EXISTS,
-          PERMISSION_DENIED,
-          RESOURCE_EXHAUSTED,
-          FAILED_PRECONDITION,
-          ABORTED,
-          OUT_OF_RANGE,
-          INTERNAL,
-          DATA_LOSS,
-          UNAUTHENTICATED ->
-          CriException.Reason.FAILED;
-    };
+    connection.close();
   }
 
   private static void tearDown(String sandboxId, Runnable call) {

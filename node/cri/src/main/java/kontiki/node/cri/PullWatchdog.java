@@ -79,7 +79,7 @@ final class PullWatchdog {
       List<Ingest> downloads =
           ContentGrpc.newBlockingStub(channel)
               .withInterceptors(ContainerdSnapshotClient.criNamespace())
-              .withDeadlineAfter(CriClient.QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .withDeadlineAfter(CriConnection.QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .listStatuses(ListIngestsRequest.getDefaultInstance())
               .getStatusesList();
       String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems.get());

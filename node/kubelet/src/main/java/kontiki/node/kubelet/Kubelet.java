@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,11 +17,7 @@ import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.csi.CsiManager;
 import kontiki.node.kubelet.eviction.EvictionManager;
 import kontiki.node.kubelet.facts.PodFactsReader;
-import kontiki.node.kubelet.logexport.LogExporter;
-import kontiki.node.kubelet.logs.ContainerLogManager;
-import kontiki.node.kubelet.logs.ContainerLogStore;
 import kontiki.node.kubelet.logs.LogSearchService;
-import kontiki.node.kubelet.logs.NamespaceUidResolver;
 import kontiki.node.kubelet.manifest.MirrorPodManager;
 import kontiki.node.kubelet.manifest.StaticPodSource;
 import kontiki.node.kubelet.mount.Mounter;
@@ -45,16 +40,13 @@ import kontiki.node.kubelet.pod.PullSecretCredentials;
 import kontiki.node.kubelet.runtime.CgroupDriverDetector;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.VolumeLocation;
 import kontiki.node.kubelet.server.ContainerLogsHandler;
 import kontiki.node.kubelet.server.DiagnosticsHandler;
-import kontiki.node.kubelet.server.DiskHandler;
 import kontiki.node.kubelet.server.KubeletAuthorizer;
 import kontiki.node.kubelet.server.KubeletServer;
 import kontiki.node.kubelet.server.LogSearchHandler;
 import kontiki.node.kubelet.server.StreamingHandler;
 import kontiki.node.kubelet.settings.KubeletConfig;
-import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
 import kontiki.node.kubelet.shutdown.NodeShutdownManager;
 import kontiki.node.kubelet.stats.EvictionStatsProvider;
@@ -62,12 +54,7 @@ import kontiki.node.kubelet.stats.KubeletCertificateMetrics;
 import kontiki.node.kubelet.stats.KubeletTracer;
 import kontiki.node.kubelet.stats.RuntimeOperationMetrics;
 import kontiki.node.kubelet.stats.StatsHandler;
-import kontiki.node.kubelet.task.PeriodicTask;
-import kontiki.node.kubelet.volume.DeletedVolumeStore;
-import kontiki.node.kubelet.volume.NodeDiskDriver;
-import kontiki.node.kubelet.volume.NodeVolumeRecycler;
-import kontiki.node.kubelet.volume.VolumeDiskReporter;
-import kontiki.node.kubelet.volume.VolumeMigration;
+import kontiki.node.kubelet.task.PeriodicTasks;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ComponentMetrics;
 import kontiki.orchestrator.client.EventRecorder;
@@ -97,12 +84,9 @@ public final class Kubelet implements AutoCloseable {
   private final ApiPodWatcher podWatcher;
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
-  private final DeletedVolumeStore deletedVolumes;
-  private final List<String> volumeProblems;
+  private final NodeStorage storage;
   private final ResourceManagers resources;
-  private final ContainerLogManager logs;
-  private final LogExporter logExporter;
-  private final NamespaceUidResolver namespaceUids;
+  private final NodeLogs logs;
   private final ImageGarbageCollector images;
   private final EvictionManager evictor;
   private final NodeShutdownManager shutdown;
@@ -115,7 +99,7 @@ public final class Kubelet implements AutoCloseable {
   private final StatsHandler stats;
   private final KubeletServer server;
   private final KubeletTracer tracer;
-  private final List<PeriodicTask> tasks = new ArrayList<>();
+  private final PeriodicTasks tasks = new PeriodicTasks();
 
   /**
    * The kubelet's dependencies. The caller owns and closes them.
@@ -161,7 +145,7 @@ public final class Kubelet implements AutoCloseable {
     cgroups = new NodeCgroupManager(config, deps.cgroups(), given.runtime());
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
-    volumeProblems = new VolumeMigration(new VolumeLocation(config.rootDir()), deps.mounts()).run();
+    storage = new NodeStorage(config, paths, deps.mounts(), clock);
     MachineInfo machineInfo = MachineInfo.read(config, version);
     cgroups.limitAllPods(machineInfo);
     tracer = new KubeletTracer(config.settings().tracing(), clock);
@@ -175,10 +159,6 @@ public final class Kubelet implements AutoCloseable {
     checkpoints = new PodCheckpointStore(config.rootDir().resolve("told"), deps.mounts());
     KubeletApiObjectCache objects =
         new KubeletApiObjectCache(client, serviceInformer, checkpoints, clock);
-    NodeDiskDriver disks = NodeDiskDriver.open(paths.disks(), deps.mounts());
-    deletedVolumes =
-        DeletedVolumeStore.open(
-            paths.disks(), config.settings().pods().deletedVolumeMaxAge(), clock);
     nodeAdmitter = new NodePredicateAdmitHandler(config.nodeName(), client, this::admissionFailure);
     resources =
         new ResourceManagers(
@@ -192,14 +172,17 @@ public final class Kubelet implements AutoCloseable {
                 client,
                 objects,
                 deps.mounts(),
-                disks,
+                storage.disks,
                 this::registeredNode,
                 clock));
 
-    PidLogImageLimits limits = config.settings().limits();
-    ContainerLogStore logStore = ContainerLogStore.open(paths, limits.logArchive(), clock);
-    logs = new ContainerLogManager(logStore, deps.runtime(), limits);
-    namespaceUids = new NamespaceUidResolver(logStore, client, this::activePods, clock);
+    logs =
+        new NodeLogs(
+            config,
+            paths,
+            deps,
+            new NodeLogs.Cluster(
+                this::activePods, this::registeredNode, serviceInformer.store(), events));
 
     pods =
         new PodWorkers(
@@ -220,7 +203,7 @@ public final class Kubelet implements AutoCloseable {
                     deps.cgroups(),
                     deps.mounts(),
                     KubeletResolvConfReader.of(config.settings().pods().resolvConf())),
-                logs,
+                logs.manager,
                 drivers.volumes(),
                 resources.allocators,
                 nodeAdmitter,
@@ -239,13 +222,14 @@ public final class Kubelet implements AutoCloseable {
             serviceInformer,
             new ApiPodSource(pods, mirrors, checkpoints, events));
     images =
-        new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
+        new ImageGarbageCollector(
+            deps.runtime(), config.pauseImage(), config.settings().limits(), pods::pods, clock);
     evictor =
         new EvictionManager(
             config.settings().resources().pressure(),
             new EvictionStatsProvider(config, deps.runtime(), pods::pods, machineInfo, clock),
             new NodeResourceReclaimer(
-                pods, images, logStore, podEvents, deletedVolumes, config.rootDir()),
+                pods, images, logs.store, podEvents, storage.deletedVolumes, config.rootDir()),
             clock);
     shutdown = new NodeShutdownManager(config.settings().node().shutdown(), pods, clock);
     node =
@@ -265,14 +249,8 @@ public final class Kubelet implements AutoCloseable {
         .add(pods::writeMetrics)
         .add(evictor::writeMetrics)
         .add(certificates::write)
-        .add(this::writeConfigError);
-    logExporter =
-        new LogExporter(
-            LogExporter.Dependencies.of(config, logStore, serviceInformer.store(), clock),
-            client,
-            events,
-            this::registeredNode);
-    metrics.registry().add(logStore::writeMetrics).add(logExporter::writeMetrics);
+        .add(this::writeConfigError)
+        .add(logs::writeMetrics);
     stats =
         new StatsHandler(
             config,
@@ -295,21 +273,12 @@ public final class Kubelet implements AutoCloseable {
                 new KubeletAuthorizer(
                     client, config.nodeName(), config.settings().server().reviewTtls(), clock),
                 new ContainerLogsHandler(pods, paths, clock),
-                new LogSearchHandler(new LogSearchService(logs, clock)),
+                new LogSearchHandler(new LogSearchService(logs.manager, clock)),
                 streams,
                 stats,
                 tracer,
                 new DiagnosticsHandler(config, pods, deps.runtime(), command, clock),
-                new DiskHandler(
-                    disks,
-                    deletedVolumes,
-                    new NodeVolumeRecycler(config.rootDir(), deps.mounts()),
-                    new VolumeDiskReporter(
-                        paths.disks(),
-                        config.rootDir(),
-                        images::filesystems,
-                        config.settings().resources().pressure().thresholds(),
-                        config.settings().pods().deletedVolumeMaxAge())),
+                storage.handler(images),
                 new PodFactsReader(deps.runtime(), objects, paths, stats)));
   }
 
@@ -341,10 +310,10 @@ public final class Kubelet implements AutoCloseable {
     List<String> providerProblems = CredentialProviderPlugins.unknownFields(config);
     // The first node status needs the pressure conditions.
     evictor.updateConditions();
-    repeat("evictor", evictor::synchronize);
-    repeat("node-status", () -> node.sync(resources.devicePlugins.counts()));
+    tasks.repeat("evictor", evictor::synchronize);
+    tasks.repeat("node-status", () -> node.sync(resources.devicePlugins.counts()));
     nodeAdmitter.start(node::nodeUpdated);
-    repeat("node-lease", lease::sync);
+    tasks.repeat("node-lease", lease::sync);
     serviceInformer.start();
     resources.start(pods);
     drivers.start();
@@ -352,40 +321,31 @@ public final class Kubelet implements AutoCloseable {
     if (staticPods.isPresent()) {
       // Static pods must have workers before the sources count as complete.
       staticPods.get().sync();
-      repeat("static-pods", staticPods.get()::awaitAndSync);
+      tasks.repeat("static-pods", staticPods.get()::awaitAndSync);
     }
-    repeat("mirror-pods", mirrors::sync);
-    repeat("log-rotation", () -> logs.sync(activePods()));
-    repeat("finished-pods", pods.finishedPods()::sync);
-    repeat("namespace-uids", namespaceUids::sync);
-    repeat("log-export-secret", logExporter::watchSecret);
-    repeat("log-export", logExporter::sync);
-    repeat("image-collection", images::sync);
-    repeat("deleted-volumes", () -> deletedVolumes.sync(config.rootDir()));
-    repeat("usage-history", stats::sampleUsage);
-    repeat("certificates", certificates::check);
+    tasks.repeat("mirror-pods", mirrors::sync);
+    logs.start(tasks);
+    tasks.repeat("finished-pods", pods.finishedPods()::sync);
+    tasks.repeat("image-collection", images::sync);
+    storage.start(tasks);
+    tasks.repeat("usage-history", stats::sampleUsage);
+    tasks.repeat("certificates", certificates::check);
     List<Supplier<List<String>>> problems =
         List.of(
             configProblems,
             () -> providerProblems,
-            () -> volumeProblems,
+            () -> storage.problems,
             () -> KubeletResolvConfReader.problems(config.settings().pods().resolvConf()),
             () -> FileProblemReporter.reloadFailures(deps.identity(), deps.clientIdentity()),
             () -> staticPods.map(StaticPodSource::problems).orElse(List.of()));
-    repeat(
+    tasks.repeat(
         "file-problems",
         new FileProblemReporter(deps.client(), node, config.rootDir(), problems)::sync);
     SystemdWatchdog.of(System.getenv(), pods::isHealthy)
-        .ifPresent(task -> repeat("watchdog", task));
+        .ifPresent(task -> tasks.repeat("watchdog", task));
     podWatcher.start();
     LOG.info("node={} event=started port={}", config.nodeName(), config.port());
     return this;
-  }
-
-  private void repeat(String name, PeriodicTask.Iteration iteration) {
-    PeriodicTask task = new PeriodicTask(name, iteration);
-    tasks.add(task);
-    task.start();
   }
 
   private void writeConfigError(MetricsWriter out) {
@@ -404,7 +364,8 @@ public final class Kubelet implements AutoCloseable {
   }
 
   private NodePressureState pressureState() {
-    return new NodePressureState(evictor.pressures(), shutdown.shutdownMessage(), logs.problem());
+    return new NodePressureState(
+        evictor.pressures(), shutdown.shutdownMessage(), logs.manager.problem());
   }
 
   private Optional<Node> registeredNode() {
@@ -443,9 +404,9 @@ public final class Kubelet implements AutoCloseable {
     streams.close();
     podWatcher.close();
     serviceInformer.close();
-    tasks.forEach(PeriodicTask::close);
+    tasks.close();
     staticPods.ifPresent(StaticPodSource::close);
-    logExporter.close();
+    logs.close();
     nodeAdmitter.close();
     pods.close();
     checkpoints.close();

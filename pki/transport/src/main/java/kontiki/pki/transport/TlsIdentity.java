@@ -1,25 +1,19 @@
 package kontiki.pki.transport;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -27,16 +21,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.base.tls.ChainVerifier.Usage;
 import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
-import kontiki.pki.ca.CertificateKeyPair;
-import kontiki.pki.ca.Certificates;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.transport.internal.tls.FileStamp;
 import kontiki.pki.transport.internal.tls.IdentityKeyManager;
 import kontiki.pki.transport.internal.tls.IdentityTrustManager;
 import kontiki.pki.transport.internal.tls.OwnCertificateChecks;
-import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 import kontiki.pki.transport.internal.tls.ServerNameTrustManager;
 import kontiki.pki.transport.internal.tls.TlsMaterial;
 import kontiki.pki.transport.internal.tls.TrustBundles;
@@ -61,7 +51,7 @@ public final class TlsIdentity {
   /** The minimum interval between checks of the files. */
   public static final Duration RECHECK = Duration.ofSeconds(1);
 
-  private final Source source;
+  private final TlsSource source;
   private final TlsParameters parameters;
   private final ReentrantLock reloadLock = new ReentrantLock();
   private final X509ExtendedKeyManager keyManager = new IdentityKeyManager(this::material);
@@ -69,12 +59,11 @@ public final class TlsIdentity {
 
   private final Set<Usage> usages = new CopyOnWriteArraySet<>();
 
-  private volatile TlsMaterial current;
+  private volatile TlsSource.Loaded loaded;
 
   /** When to read unchanged files again, because their certificate becomes valid. */
   private Instant retryAt = Instant.MAX;
 
-  private TrustBundles trusted = TrustBundles.NONE;
   private volatile long nextCheckNanos;
   private List<FileStamp> stamps;
   private @Nullable SSLContext context;
@@ -82,33 +71,16 @@ public final class TlsIdentity {
   private volatile long warnedGeneration;
   private volatile @Nullable String reloadFailure;
 
-  /** The source of the certificates and the key. */
-  private sealed interface Source {
-    /**
-     * @param trust null to trust every peer
-     */
-    record FromFiles(
-        @Nullable Path chain, @Nullable Path key, @Nullable List<Path> trust, Admission admission)
-        implements Source {
-      List<Path> bundles() {
-        return trust == null ? List.of() : trust;
-      }
-    }
-
-    record FromText(@Nullable String chain, @Nullable String key, @Nullable String trust)
-        implements Source {}
-  }
-
-  private TlsIdentity(Source source) {
+  private TlsIdentity(TlsSource source) {
     this(source, TlsParameters.DEFAULT);
   }
 
-  private TlsIdentity(Source source, TlsParameters parameters) {
+  private TlsIdentity(TlsSource source, TlsParameters parameters) {
     this.source = source;
     this.parameters = parameters;
     try {
-      this.stamps = stamps();
-      this.current = read(1);
+      this.stamps = source.stamps();
+      this.loaded = source.read(1, TrustBundles.NONE);
     } catch (IOException e) {
       throw new PkiException(errorMessage(e), e);
     }
@@ -132,7 +104,7 @@ public final class TlsIdentity {
    * @throws PkiException also if the CRLs cannot be read
    */
   public static TlsIdentity load(Admission admission, Path chain, Path key, Path... trust) {
-    return new TlsIdentity(new Source.FromFiles(chain, key, List.of(trust), admission));
+    return new TlsIdentity(new TlsSource.FromFiles(chain, key, List.of(trust), admission));
   }
 
   /**
@@ -142,12 +114,13 @@ public final class TlsIdentity {
    * @param chain and {@code key}: both or neither
    */
   public static TlsIdentity withoutVerification(@Nullable Path chain, @Nullable Path key) {
-    return new TlsIdentity(new Source.FromFiles(chain, key, null, Admission.EVERYBODY));
+    return new TlsIdentity(new TlsSource.FromFiles(chain, key, null, Admission.EVERYBODY));
   }
 
   /** Loads an identity that has only trusted CAs and no certificate, as for a token client. */
   public static TlsIdentity trusting(Path... trust) {
-    return new TlsIdentity(new Source.FromFiles(null, null, List.of(trust), Admission.EVERYBODY));
+    return new TlsIdentity(
+        new TlsSource.FromFiles(null, null, List.of(trust), Admission.EVERYBODY));
   }
 
   /**
@@ -158,7 +131,7 @@ public final class TlsIdentity {
    */
   public static TlsIdentity ofPem(
       @Nullable String chain, @Nullable String key, @Nullable String trust) {
-    return new TlsIdentity(new Source.FromText(chain, key, trust));
+    return new TlsIdentity(new TlsSource.FromText(chain, key, trust));
   }
 
   /**
@@ -183,9 +156,7 @@ public final class TlsIdentity {
 
   /** Returns the source of the certificate, for messages. */
   String origin() {
-    return source instanceof Source.FromFiles files
-        ? Objects.toString(files.chain)
-        : "client certificate";
+    return source.origin();
   }
 
   /** Returns the certificate chain, leaf first; empty if there is none. */
@@ -271,7 +242,7 @@ public final class TlsIdentity {
         reloadLock.unlock();
       }
     }
-    TlsMaterial material = current;
+    TlsMaterial material = loaded.material();
     if (warnedGeneration != material.generation()) {
       expired(material)
           .ifPresent(text -> {
@@ -284,7 +255,7 @@ public final class TlsIdentity {
 
   /** Returns a message that names the certificate if it has expired; empty otherwise. */
   public Optional<String> expired() {
-    return expired(current);
+    return expired(loaded.material());
   }
 
   private Optional<String> expired(TlsMaterial material) {
@@ -292,11 +263,7 @@ public final class TlsIdentity {
       return Optional.empty();
     }
     Instant notAfter = material.chain().getFirst().getNotAfter().toInstant();
-    String file =
-        switch (source) {
-          case Source.FromFiles files -> Objects.toString(files.chain);
-          case Source.FromText text -> "client certificate " + subject(material);
-        };
+    String file = origin() + (source instanceof TlsSource.FromText ? " " + subject(material) : "");
     return notAfter.isBefore(InstantSource.system().instant())
         ? Optional.of(file + ": expired on " + notAfter)
         : Optional.empty();
@@ -304,9 +271,9 @@ public final class TlsIdentity {
 
   private boolean reloadIfChanged() {
     nextCheckNanos = System.nanoTime() + RECHECK.toNanos();
-    TrustBundles inUse = trusted;
+    TlsMaterial current = loaded.material();
     try {
-      List<FileStamp> seen = stamps();
+      List<FileStamp> seen = source.stamps();
       Instant now = InstantSource.system().instant();
       if (seen.equals(stamps) && now.isBefore(retryAt)) {
         return false;
@@ -314,16 +281,16 @@ public final class TlsIdentity {
       // Record the stamps even if loading fails, so that the same broken files are reported once.
       stamps = seen;
       retryAt = Instant.MAX;
-      TlsMaterial next = read(current.generation() + 1);
+      TlsSource.Loaded read = source.read(current.generation() + 1, loaded.bundles());
+      TlsMaterial next = read.material();
       if (!next.chain().equals(current.chain()) || !Objects.equals(next.key(), current.key())) {
-        checkReplacement(next, now);
+        checkReplacement(current, next, now);
       }
-      current = next;
+      loaded = read;
       reloadFailure = null;
-      log().info("reloaded identity subject={} files={}", subject(current), seen.size());
+      log().info("reloaded identity subject={} files={}", subject(next), seen.size());
       return true;
     } catch (IOException | PkiException e) {
-      trusted = inUse;
       String reason = e instanceof IOException io ? errorMessage(io) : e.getMessage();
       reloadFailure = "cannot reload a certificate or CA, so the previous one is in use: " + reason;
       log().warn("cannot reload the TLS identity, keeping the current one: reason=\"{}\"", reason);
@@ -334,30 +301,14 @@ public final class TlsIdentity {
 
   /** Applies new CRLs even though another file is unusable. It readmits no peer. */
   private void reloadRevocations() {
-    if (!(source instanceof Source.FromFiles files) || files.trust == null) {
-      return;
-    }
-    TlsMaterial old = current;
-    Set<X509CRL> crls = new LinkedHashSet<>(old.admission().crls());
     try {
-      List<X509CRL> bundleCrls = TrustBundles.read(files.bundles(), TrustBundles.NONE).crls();
-      if (crls.addAll(loadAdmissionCheck(files.admission, bundleCrls).crls())) {
-        var check =
-            new PeerCertificateCheck(
-                List.copyOf(crls), files.admission.commonNames(), files.admission.hostnames());
-        current =
-            TlsMaterial.of(old.generation() + 1, old.chain(), old.key(), old.anchors(), check);
-        trusted =
-            new TrustBundles(
-                trusted.anchors(),
-                Stream.concat(trusted.crls().stream(), bundleCrls.stream()).toList());
-      }
+      source.withNewCrls(loaded).ifPresent(next -> loaded = next);
     } catch (IOException | PkiException unusable) {
       log().debug("the CRLs are unusable too: reason=\"{}\"", unusable.getMessage());
     }
   }
 
-  private void checkReplacement(TlsMaterial next, Instant now) {
+  private void checkReplacement(TlsMaterial current, TlsMaterial next, Instant now) {
     X509Certificate leaf = next.chain().getFirst();
     Instant notBefore = leaf.getNotBefore().toInstant();
     if (now.isBefore(notBefore)) {
@@ -369,93 +320,6 @@ public final class TlsIdentity {
       ReloadingSslContext.tryHandshake(
           next, usages.contains(Usage.SERVER) ? parameters : TlsParameters.DEFAULT, origin());
     }
-  }
-
-  private List<FileStamp> stamps() throws IOException {
-    return switch (source) {
-      case Source.FromText text -> List.of();
-      case Source.FromFiles files -> {
-        List<FileStamp> seen = new ArrayList<>();
-        if (files.chain != null && files.key != null) {
-          seen.add(FileStamp.of(files.chain));
-          seen.add(FileStamp.of(files.key));
-        }
-        for (Path bundle : files.bundles()) {
-          seen.add(FileStamp.of(bundle));
-          Path revocations = Revocations.crlFile(bundle);
-          if (Files.exists(revocations)) {
-            seen.add(FileStamp.of(revocations));
-          }
-        }
-        if (files.admission.revocations().isPresent()) {
-          seen.add(FileStamp.of(files.admission.revocations().get()));
-        }
-        yield List.copyOf(seen);
-      }
-    };
-  }
-
-  private TlsMaterial read(long generation) throws IOException {
-    List<X509Certificate> chain = List.of();
-    List<X509Certificate> anchors = new ArrayList<>();
-    PrivateKey key = null;
-    PeerCertificateCheck admission = PeerCertificateCheck.ALLOW_ALL;
-    TrustBundles bundles = TrustBundles.NONE;
-    switch (source) {
-      case Source.FromFiles files -> {
-        if (files.chain != null && files.key != null) {
-          CertificateKeyPair certAndKey =
-              generation == 1
-                  ? CertificateKeyPair.readMatching(files.chain, files.key)
-                  : CertificateKeyPair.read(files.chain, files.key);
-          chain = certAndKey.chain();
-          key = certAndKey.key();
-        }
-        bundles = TrustBundles.read(files.bundles(), trusted);
-        anchors.addAll(bundles.anchors());
-        admission = loadAdmissionCheck(files.admission, bundles.crls());
-      }
-      case Source.FromText text -> {
-        if (text.chain != null && text.key != null) {
-          chain = Pem.foreignCertificates(text.chain, "client certificate");
-          key = Pem.privateKey(text.key, "client key");
-        }
-        if (text.trust != null) {
-          anchors.addAll(Pem.foreignCertificates(text.trust, "certificate authority"));
-        }
-      }
-    }
-    if (key != null) {
-      Certificates.requireSupportedKey(chain.getFirst(), origin());
-      if (!Pem.matches(chain.getFirst(), key)) {
-        throw new PkiException(
-            describe()
-                + ": the key does not match the certificate"
-                + new CertificateKeyPair(chain, key).orderHint());
-      }
-    }
-    trusted = bundles;
-    return source instanceof Source.FromFiles files && files.trust == null
-        ? new TlsMaterial(
-            generation, chain, key, List.of(), admission, InsecureTrustManager.includingClients())
-        : TlsMaterial.of(generation, chain, key, List.copyOf(anchors), admission);
-  }
-
-  private static PeerCertificateCheck loadAdmissionCheck(
-      Admission admission, List<X509CRL> bundleCrls) throws IOException {
-    List<X509CRL> revocations = new ArrayList<>(bundleCrls);
-    if (admission.revocations().isPresent()) {
-      Path crlFile = admission.revocations().get();
-      revocations.addAll(Revocations.parse(Files.readAllBytes(crlFile), crlFile.toString()));
-    }
-    return new PeerCertificateCheck(revocations, admission.commonNames(), admission.hostnames());
-  }
-
-  private String describe() {
-    return switch (source) {
-      case Source.FromFiles files -> Objects.toString(files.key);
-      case Source.FromText text -> "client key";
-    };
   }
 
   private static String errorMessage(IOException e) {

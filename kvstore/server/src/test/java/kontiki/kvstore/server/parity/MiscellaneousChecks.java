@@ -23,9 +23,9 @@ final class MiscellaneousChecks {
         ParityCheck.coveredElsewhere(
             78,
             "flags, environment variables, configuration file",
-            "FlagsTest.flagListMatchesEtcd",
-            "FlagsTest.treatsEnvironmentVariablesLikeFlags",
-            "FlagsTest.configFileMatchesFlagsAndOverridesEverything"),
+            "FlagListTest.flagListMatchesEtcd",
+            "FlagListTest.treatsEnvironmentVariablesLikeFlags",
+            "ConfigFileTest.configFileMatchesFlagsAndOverridesEverything"),
         ParityCheck.coveredElsewhere(
             79,
             "static bootstrap and discovery",
