@@ -1,6 +1,7 @@
 package kontiki.kvstore.api;
 
 import java.time.Duration;
+import kontiki.base.time.Backoff;
 
 /**
  * The retry limit and exponential backoff of a {@link KvClient}.
@@ -23,7 +24,6 @@ public record RetryPolicy(int attempts, Duration firstDelay, Duration longestDel
 
   /** Returns the delay, without jitter, after the given attempt (counted from 1) has failed. */
   public Duration delayAfter(int attempt) {
-    Duration delay = firstDelay.multipliedBy(1L << Math.min(attempt - 1, 16));
-    return delay.compareTo(longestDelay) > 0 ? longestDelay : delay;
+    return Backoff.delay(firstDelay, longestDelay, attempt);
   }
 }

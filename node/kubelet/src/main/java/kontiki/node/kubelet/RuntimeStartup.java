@@ -19,20 +19,13 @@ final class RuntimeStartup {
   static VersionResponse await(CriRuntime runtime, InstantSource clock) throws IOException {
     Poller poller = new Poller(clock, RUNTIME_STARTUP_TIMEOUT, RUNTIME_POLL_INTERVAL);
     try {
-      while (true) {
-        try {
-          return runtime.version();
-        } catch (CriException notReady) {
-          if (!poller.pause()) {
-            throw new IOException(
-                "the container runtime is not responding ("
-                    + notReady.getMessage()
-                    + "): check that it is running and that --container-runtime-endpoint is its"
-                    + " socket",
-                notReady);
-          }
-        }
-      }
+      return poller.retry(runtime::version, CriException.class::isInstance);
+    } catch (CriException notReady) {
+      throw new IOException(
+          "the container runtime is not responding ("
+              + notReady.getMessage()
+              + "): check that it is running and that --container-runtime-endpoint is its socket",
+          notReady);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for the container runtime", interrupted);

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import kontiki.base.time.Backoff;
 import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
@@ -29,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SchedulingQueue {
   static final Duration MAX_UNSCHEDULABLE_TIME = Duration.ofMinutes(5);
-
-  private static final int MAX_DOUBLINGS = 10;
 
   enum State {
     ACTIVE,
@@ -267,8 +266,7 @@ final class SchedulingQueue {
   }
 
   private Duration backoff(int attempts) {
-    Duration wait = initialBackoff.multipliedBy(1L << Math.min(attempts - 1, MAX_DOUBLINGS));
-    return wait.compareTo(maxBackoff) > 0 ? maxBackoff : wait;
+    return Backoff.delay(initialBackoff, maxBackoff, attempts);
   }
 
   /** Requeues the pods that this event may help. They become active after their backoff. */

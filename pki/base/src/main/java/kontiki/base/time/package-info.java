@@ -1,4 +1,4 @@
-/** Keeps timers correct when the host's clock is set. */
+/** Deadlines, polling and backoff, which stay correct when the host's clock is set. */
 @NullMarked
 package kontiki.base.time;
 

@@ -1,7 +1,9 @@
 package kontiki.base.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,5 +54,36 @@ class PollerTest {
     boolean isMet = Poller.until(Duration.ofDays(1), () -> false);
     assertThat(Thread.interrupted()).isTrue();
     assertThat(isMet).isFalse();
+  }
+
+  @Test
+  void retryThrowsTheFirstLastingErrorOrTheLastOneAfterTheTimeout() throws Exception {
+    var seconds = new AtomicLong();
+    var poller =
+        new Poller(
+            () -> Instant.ofEpochSecond(seconds.get()), Duration.ofSeconds(9), Duration.ZERO);
+    Poller.Attempt<Long, IOException> attempt =
+        () -> {
+          if (seconds.incrementAndGet() == 3) {
+            return seconds.get();
+          }
+          throw new IOException("at " + seconds);
+        };
+
+    assertThat(poller.retry(attempt, _ -> true)).isEqualTo(3);
+    assertThatThrownBy(() -> poller.retry(attempt, _ -> seconds.get() != 5)).hasMessage("at 5");
+    assertThatThrownBy(() -> poller.retry(attempt, _ -> true)).hasMessage("at 9");
+  }
+
+  @Test
+  void derivedDeadlinesCountFromTheRemainingTime() {
+    var nanos = new AtomicLong(Long.MAX_VALUE - 5);
+    Deadline deadline = Deadline.after(nanos::get, Duration.ofNanos(100));
+    nanos.addAndGet(20);
+
+    assertThat(deadline.halfway().remaining()).hasNanos(40);
+    assertThat(Deadline.NONE.orEarlier(deadline)).isSameAs(deadline);
+    nanos.addAndGet(81);
+    assertThatThrownBy(() -> deadline.check("the copy")).hasMessage("the copy timed out");
   }
 }

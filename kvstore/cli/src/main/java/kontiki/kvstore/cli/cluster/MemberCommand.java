@@ -2,7 +2,7 @@ package kontiki.kvstore.cli.cluster;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -78,18 +78,11 @@ public final class MemberCommand extends GroupCommand {
    */
   private static <Q, A> A callWithRetry(
       UnaryKvClient store, MethodDescriptor<Q, A> method, Q request) throws InterruptedException {
-    var poller = new Poller(UNHEALTHY_TIMEOUT, RETRY_INTERVAL);
-    while (true) {
-      try {
-        return store.call(method, request);
-      } catch (StatusRuntimeException error) {
-        boolean unhealthy =
-            EtcdError.UNHEALTHY.message().equals(error.getStatus().getDescription());
-        if (!unhealthy || !poller.pause()) {
-          throw error;
-        }
-      }
-    }
+    return new Poller(UNHEALTHY_TIMEOUT, RETRY_INTERVAL)
+        .retry(
+            () -> store.call(method, request),
+            error ->
+                EtcdError.UNHEALTHY.message().equals(Status.fromThrowable(error).getDescription()));
   }
 
   /** Parses a hexadecimal member ID. */

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import kontiki.base.cli.TextColumns;
 import kontiki.kvstore.cli.output.GoFormat;
 
 /** Formats {@code top} output as a table with one row per member, then alarms and errors. */
@@ -26,21 +27,9 @@ final class KvTopTableFormatter {
       rows.add(row(member));
       member.alarms().forEach(alarm -> problems.add(member.name() + ": " + alarm.strip()));
     }
-    int[] widths = new int[HEADER.size()];
-    for (List<String> row : rows) {
-      for (int i = 0; i < row.size(); i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
-    List<String> lines = new ArrayList<>();
-    for (List<String> row : rows) {
-      var line = new StringBuilder();
-      for (int i = 0; i < row.size(); i++) {
-        String gap = " ".repeat(widths[i] - row.get(i).length());
-        line.append(i < LEFT_ALIGNED_COLUMNS ? row.get(i) + gap : gap + row.get(i)).append("  ");
-      }
-      lines.add(line.toString().stripTrailing());
-    }
+    List<String> lines =
+        new ArrayList<>(
+            new TextColumns(2, _ -> 0, column -> column >= LEFT_ALIGNED_COLUMNS).format(rows));
     lines.addAll(problems);
     return lines;
   }

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.base.files.DurableFiles;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
@@ -186,8 +188,8 @@ public final class MemberBootstrap {
 
   private MemberIdentity join(long groupId) throws IOException {
     MembershipStatus status = fetchStatus(groupId);
-    Deadline deadline = Deadline.after(PROPAGATION_TIMEOUT);
-    while (!isExpected(status) && deadline.pause()) {
+    Poller poller = new Poller(Deadline.after(PROPAGATION_TIMEOUT));
+    while (!isExpected(status) && poller.tryPause()) {
       status = fetchStatus(groupId);
     }
     Member self = self(status.cluster()).orElseThrow(this::notExpected);

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
@@ -80,7 +82,7 @@ public final class MemberChangeHandler {
   private Outcome changeAndCatchUp(ChangeMembers change) {
     Deadline deadline = Deadline.after(REQUEST_TIMEOUT);
     Outcome outcome = sendToLeader(change, deadline);
-    while (outcome.equals(NOT_LEADER) && deadline.pause()) {
+    while (outcome.equals(NOT_LEADER) && new Poller(deadline).tryPause()) {
       outcome = sendToLeader(change, deadline);
     }
     if (outcome instanceof Outcome.Done && !removesThisMember(change)) {
@@ -103,7 +105,7 @@ public final class MemberChangeHandler {
       return MemberChangeCodec.decodeOutcome(
           node.request(
                   role.leader(), new PeerMessage.ChangeMembers(MemberChangeCodec.encode(change)))
-              .orTimeout(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
+              .orTimeout(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)
               .join());
     } catch (CompletionException failure) {
       return PeerClient.neverSent(failure) ? NOT_LEADER : TIMED_OUT;
@@ -112,7 +114,7 @@ public final class MemberChangeHandler {
 
   private Outcome changeAsLeader(ChangeMembers change, Deadline deadline) {
     try {
-      if (!leaderLock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+      if (!leaderLock.tryLock(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         return TIMED_OUT;
       }
     } catch (InterruptedException e) {
@@ -131,9 +133,7 @@ public final class MemberChangeHandler {
         change.kind() == ChangeMembers.Kind.REMOVE || change.kind() == ChangeMembers.Kind.PROMOTE;
     if (dependsOnRaft) {
       // A member reports that it is ready shortly before it enters the Raft configuration.
-      var _ =
-          Deadline.after(JOIN_TIMEOUT)
-              .await(() -> !node.role().isLeader() || reconciler.isSettled());
+      var _ = Poller.until(JOIN_TIMEOUT, () -> !node.role().isLeader() || reconciler.isSettled());
     }
     RaftStatus role = node.role();
     if (!role.isLeader()) {
@@ -181,13 +181,15 @@ public final class MemberChangeHandler {
   private boolean awaitEffect(ChangeMembers change, Deadline deadline) {
     long id = change.members().getFirst().getID();
     if (change.kind() == ChangeMembers.Kind.REMOVE) {
-      return deadline.await(() -> !reconciler.mayBeInRaftGroup(id));
+      return new Poller(deadline).tryAwait(() -> !reconciler.mayBeInRaftGroup(id));
     }
     // The promotion has succeeded, so these waits must end before the request times out.
     long promotion = node.store().state().appliedIndex();
     var _ = check.awaitAppliedIndex(id, applied -> applied >= promotion, deadline.halfway());
     // Raft makes one change at a time. If another member is joining, the vote follows later.
-    var _ = deadline.halfway().limitedTo(JOIN_TIMEOUT).await(() -> reconciler.isCommittedVoter(id));
+    var _ =
+        new Poller(deadline.halfway().orEarlier(Deadline.after(JOIN_TIMEOUT)))
+            .tryAwait(() -> reconciler.isCommittedVoter(id));
     return true;
   }
 }

@@ -11,6 +11,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
@@ -143,13 +145,13 @@ final class ReconfigurationCheck {
       applied =
           node.request(member, new PeerMessage.GetAppliedIndex())
               .orTimeout(
-                  Math.max(timeout.toNanos(), deadline.remainingNanos()), TimeUnit.NANOSECONDS)
+                  Math.max(timeout.toNanos(), deadline.remaining().toNanos()), TimeUnit.NANOSECONDS)
               .handle((response, _) -> response)
               .join();
       if (applied != null && condition.test(applied.getLong())) {
         return true;
       }
-    } while (applied != null && deadline.pause());
+    } while (applied != null && new Poller(deadline).tryPause());
     return false;
   }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.raft.MembershipStatus;
@@ -105,7 +106,7 @@ final class RemovalDetector {
   }
 
   private void drain() {
-    var _ = Deadline.after(DRAIN_TIMEOUT).await(() -> !isBusy.getAsBoolean());
+    var _ = Poller.until(DRAIN_TIMEOUT, () -> !isBusy.getAsBoolean());
     try {
       Thread.sleep(SHUTDOWN_DELAY);
     } catch (InterruptedException e) {

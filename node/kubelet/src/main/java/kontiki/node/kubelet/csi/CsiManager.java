@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import kontiki.base.files.FileWatcher;
+import kontiki.base.time.Poller;
 import kontiki.node.cri.UnixSockets;
 import kontiki.node.csi.CsiNodeService;
 import kontiki.node.deviceplugin.RegistrationServer;
@@ -33,6 +34,8 @@ public final class CsiManager implements AutoCloseable {
 
   /** How long a pod worker waits for a driver or an attachment before it backs off. */
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
   private static final Logger LOG = LoggerFactory.getLogger(CsiManager.class);
@@ -78,7 +81,7 @@ public final class CsiManager implements AutoCloseable {
     Files.createDirectories(rootDir.plugins());
     makeShared(deps.mounts(), config.rootDir());
     CsiDirectoryLayout layout = new CsiDirectoryLayout(config.rootDir());
-    CsiRetryPoller poller = new CsiRetryPoller(deps.clock(), WAIT_TIMEOUT);
+    Supplier<Poller> poller = () -> new Poller(deps.clock(), WAIT_TIMEOUT, POLL_INTERVAL);
     CsiPluginStore drivers = new CsiPluginStore(poller);
     drivers.put(
         new CsiPlugin(

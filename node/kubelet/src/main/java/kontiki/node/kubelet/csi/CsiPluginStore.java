@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import kontiki.base.time.Poller;
 
 /** The CSI drivers currently registered on this node. Thread-safe. */
 final class CsiPluginStore {
   private final Map<String, CsiPlugin> byName = new ConcurrentHashMap<>();
-  private final CsiRetryPoller poller;
+  private final Supplier<Poller> poller;
 
-  CsiPluginStore(CsiRetryPoller poller) {
+  CsiPluginStore(Supplier<Poller> poller) {
     this.poller = poller;
   }
 
@@ -29,7 +31,8 @@ final class CsiPluginStore {
   /** Returns a driver, waiting briefly for it to register because its pod may be starting. */
   CsiPlugin await(String name) throws IOException {
     return poller
-        .await(() -> find(name))
+        .get()
+        .find(() -> find(name))
         .orElseThrow(() ->
             new IOException(
                 "driver name " + name + " not found in the list of registered CSI drivers"));

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import kontiki.base.time.Poller;
 
 /**
  * Keeps a replacement pod off a volume that a force-deleted pod still uses. Such a pod is gone from
@@ -13,7 +15,7 @@ import java.util.Set;
  * ReadWriteOncePod volume is never mounted for a second pod. Thread-safe.
  */
 record ExclusiveVolumeGuard(
-    String node, CsiDirectoryLayout layout, CsiApiClient objects, CsiRetryPoller poller) {
+    String node, CsiDirectoryLayout layout, CsiApiClient objects, Supplier<Poller> poller) {
   /**
    * Waits until no conflicting pod uses the volume.
    *
@@ -38,14 +40,16 @@ record ExclusiveVolumeGuard(
       holders.removeIf(podVolume -> apiPodUids.contains(podVolume.uid()));
     }
     Optional<Boolean> released =
-        poller.await(() -> {
-          for (CsiDirectoryLayout.PodVolume podVolume : holders) {
-            if (layout.uses(podVolume, volume.uniqueName())) {
-              return Optional.empty();
-            }
-          }
-          return Optional.of(true);
-        });
+        poller
+            .get()
+            .find(() -> {
+              for (CsiDirectoryLayout.PodVolume podVolume : holders) {
+                if (layout.uses(podVolume, volume.uniqueName())) {
+                  return Optional.empty();
+                }
+              }
+              return Optional.of(true);
+            });
     if (released.isEmpty()) {
       String holder = holders.getFirst().uid();
       String reason =

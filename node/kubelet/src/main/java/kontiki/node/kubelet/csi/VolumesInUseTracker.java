@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import kontiki.base.time.Poller;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +25,7 @@ final class VolumesInUseTracker {
   private final String node;
   private final CsiApiClient objects;
   private final CsiDirectoryLayout layout;
-  private final CsiRetryPoller poller;
+  private final Supplier<Poller> poller;
   private final Runnable onChange;
   private @Nullable List<String> reported;
   private volatile boolean changed = true;
@@ -32,7 +34,7 @@ final class VolumesInUseTracker {
       String node,
       CsiApiClient objects,
       CsiDirectoryLayout layout,
-      CsiRetryPoller poller,
+      Supplier<Poller> poller,
       Runnable onChange) {
     this.onChange = onChange;
     this.node = node;
@@ -78,7 +80,7 @@ final class VolumesInUseTracker {
   Map<String, String> await(CsiVolumeSpec volume, String name) throws IOException {
     markChanged();
     reportVolumesInUse();
-    Optional<Map<String, String>> attached = poller.await(() -> findAttached(volume, name));
+    Optional<Map<String, String>> attached = poller.get().find(() -> findAttached(volume, name));
     if (attached.isEmpty()
         && objects
             .attachment(name)

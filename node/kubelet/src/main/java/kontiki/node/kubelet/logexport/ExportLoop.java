@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import kontiki.base.time.Backoff;
 import kontiki.node.kubelet.logexport.Batch.Outcome;
 import kontiki.node.kubelet.logexport.ExportException.Reason;
-import kontiki.orchestrator.client.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**

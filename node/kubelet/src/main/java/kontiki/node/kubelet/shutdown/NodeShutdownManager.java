@@ -115,17 +115,6 @@ public final class NodeShutdownManager implements PodAdmitHandler {
 
   /** Waits for the condition, and returns whether it held before the timeout. */
   private boolean await(BooleanSupplier condition, Duration timeout) {
-    Poller poller = new Poller(clock, timeout, POLL);
-    try {
-      while (!condition.getAsBoolean()) {
-        if (!poller.pause()) {
-          return false;
-        }
-      }
-      return true;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return new Poller(clock, timeout, POLL).tryAwait(condition::getAsBoolean);
   }
 }

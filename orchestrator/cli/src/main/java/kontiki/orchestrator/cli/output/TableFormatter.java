@@ -1,9 +1,9 @@
 package kontiki.orchestrator.cli.output;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import kontiki.base.cli.TextColumns;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,7 @@ public final class TableFormatter {
   private static final int GAP = 3;
   private static final int MIN_WIDTH = 3;
 
-  /** The column widths so far. They only grow, so that watch rows stay aligned with the headers. */
-  private int[] widths = new int[0];
+  private final TextColumns layout = new TextColumns(GAP, _ -> MIN_WIDTH, _ -> false);
 
   /** Formats a table, with a newline after each line. */
   public static String format(JsonObject table, Style style) {
@@ -115,23 +114,8 @@ public final class TableFormatter {
 
   /** Formats rows of cells, aligned with this instance's earlier output. */
   public String align(List<List<String>> lines) {
-    widths =
-        Arrays.copyOf(widths, lines.stream().mapToInt(List::size).reduce(widths.length, Math::max));
-    for (List<String> line : lines) {
-      for (int i = 0; i < line.size(); i++) {
-        widths[i] = Math.max(Math.max(widths[i], MIN_WIDTH), line.get(i).length());
-      }
-    }
     StringBuilder out = new StringBuilder();
-    for (List<String> line : lines) {
-      for (int i = 0; i < line.size(); i++) {
-        out.append(printable(line.get(i)));
-        if (i < line.size() - 1) {
-          out.append(" ".repeat(widths[i] - line.get(i).length() + GAP));
-        }
-      }
-      out.append('\n');
-    }
+    layout.format(lines).forEach(line -> out.append(printable(line)).append('\n'));
     return out.toString();
   }
 }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import kontiki.base.time.Backoff;
 import kontiki.orchestrator.client.Pods;
 
 /**
@@ -49,7 +50,6 @@ final class JobBackoff {
 
   /** Returns the remaining backoff, given the number of failures and the time of the last one. */
   static Duration remaining(int failures, Instant last, Instant now) {
-    Duration wait = INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
-    return Duration.between(now, last.plus(wait.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : wait));
+    return Duration.between(now, last.plus(Backoff.delay(INITIAL_DELAY, MAX_DELAY, failures)));
   }
 }

@@ -17,7 +17,7 @@ import kontiki.base.cli.BackupRecord;
 import kontiki.base.cli.DataLoss;
 import kontiki.base.cli.DataLoss.Item;
 import kontiki.base.cli.DataLoss.LastBackup;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.LocalHost;
@@ -51,7 +51,7 @@ public final class HostDataLoss {
   private HostDataLoss(ClusterSpec cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
     this.claimsByHandle = askApiServer(cluster);
-    this.deadline = Deadline.after(host, DataLoss.MEASURING_TIMEOUT);
+    this.deadline = Deadline.after(host::nanoTime, DataLoss.MEASURING_TIMEOUT);
   }
 
   /** Returns the loss of the whole data directory. */

@@ -3,6 +3,7 @@ package kontiki.node.setup.supervisor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import kontiki.base.time.Backoff;
 import kontiki.node.setup.host.processes.ProcessIdentity;
 import org.jspecify.annotations.Nullable;
 
@@ -74,9 +75,8 @@ final class ComponentStateMachine {
     if (healthy != null && !now.isBefore(healthy.plus(BACKOFF_RESET_AFTER))) {
       consecutiveExits = 0;
     }
-    Duration delay = INITIAL_BACKOFF.multipliedBy(1L << Math.min(consecutiveExits, 10));
-    notBefore = now.plus(delay.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : delay);
     consecutiveExits++;
+    notBefore = now.plus(Backoff.delay(INITIAL_BACKOFF, MAX_BACKOFF, consecutiveExits));
     restarts++;
     process = null;
     healthySince = null;

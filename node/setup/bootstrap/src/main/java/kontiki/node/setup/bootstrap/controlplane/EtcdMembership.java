@@ -382,19 +382,17 @@ public final class EtcdMembership implements AutoCloseable {
 
   private static <T> T withRetries(String failure, Duration timeout, Supplier<T> request)
       throws IOException, InterruptedException {
-    Poller poller = new Poller(timeout, RETRY_INTERVAL);
-    while (true) {
-      try {
-        return request.get();
-      } catch (StatusRuntimeException e) {
-        boolean isTransient =
-            TRANSIENT_ERRORS.contains(String.valueOf(e.getStatus().getDescription()))
-                || UNAVAILABLE_CODES.contains(e.getStatus().getCode());
-        if (!isTransient || !poller.pause()) {
-          throw toIoException(failure, e);
-        }
-      }
+    try {
+      return new Poller(timeout, RETRY_INTERVAL).retry(request::get, EtcdMembership::isTransient);
+    } catch (StatusRuntimeException e) {
+      throw toIoException(failure, e);
     }
+  }
+
+  private static boolean isTransient(Exception error) {
+    Status status = Status.fromThrowable(error);
+    return TRANSIENT_ERRORS.contains(String.valueOf(status.getDescription()))
+        || UNAVAILABLE_CODES.contains(status.getCode());
   }
 
   @Override

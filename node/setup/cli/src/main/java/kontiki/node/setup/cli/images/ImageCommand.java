@@ -1,7 +1,6 @@
 package kontiki.node.setup.cli.images;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.GroupCommand;
+import kontiki.base.cli.TextColumns;
 import kontiki.base.platform.Platform;
 import kontiki.base.platform.Terminal;
 import kontiki.base.text.Units;
@@ -193,20 +193,17 @@ public final class ImageCommand extends GroupCommand {
       try (HostImageStore images = open(spec)) {
         rows = images.list();
       }
-      int width = rows.stream().mapToInt(row -> row.name().length()).max().orElse(1);
-      String format = "%-" + width + "s  %-12s  %10s  %-8s  %s%n";
-      PrintWriter out = out();
-      out.printf(format, "NAME", "ID", "SIZE", "SOURCE", "NODES");
+      List<List<String>> table = new ArrayList<>();
+      table.add(List.of("NAME", "ID", "SIZE", "SOURCE", "NODES"));
       for (HostImageStore.ImageRow row : rows) {
         String nodes = String.join(",", row.nodes());
-        out.printf(
-            format,
-            row.name(),
-            row.id(),
-            Units.formatSize(row.bytes()),
-            row.source().label(),
-            nodes);
+        table.add(
+            List.of(
+                row.name(), row.id(), Units.formatSize(row.bytes()), row.source().label(), nodes));
       }
+      new TextColumns(2, List.of(0, 12, 10, 8, 0)::get, column -> column == 2)
+          .format(table)
+          .forEach(out()::println);
       return 0;
     }
   }

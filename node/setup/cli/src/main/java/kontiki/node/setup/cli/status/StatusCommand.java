@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import kontiki.base.cli.TextColumns;
 import kontiki.base.text.Units;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.bootstrap.controlplane.EtcdQuorumStatus;
@@ -283,14 +284,21 @@ public final class StatusCommand extends HostCommand {
   }
 
   static void printTable(List<Row> rows, PrintWriter out) {
-    int width = rows.stream().mapToInt(row -> row.name().length()).reduce(16, Math::max);
-    String format = "%-" + width + "s %-11s %-8s %-8s %-8s %s";
-    out.println(format.formatted("COMPONENT", "STATE", "PID", "UPTIME", "RESTARTS", "LOG"));
+    List<List<String>> table = new ArrayList<>();
+    table.add(List.of("COMPONENT", "STATE", "PID", "UPTIME", "RESTARTS", "LOG"));
     for (Row row : rows) {
-      out.println(
-          format.formatted(
-              row.name(), row.state(), row.pid(), row.uptime(), row.restarts(), row.log()));
+      table.add(
+          List.of(
+              row.name(),
+              row.state(),
+              row.pid(),
+              row.uptime(),
+              "" + row.restarts(),
+              "" + row.log()));
     }
+    new TextColumns(1, List.of(16, 11, 8, 8, 8, 0)::get, _ -> false)
+        .format(table)
+        .forEach(out::println);
   }
 
   private void print(List<Row> rows) {

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import kontiki.base.time.Deadline;
 import kontiki.node.kubelet.files.FileExtents;
 import kontiki.node.kubelet.files.FileExtents.Extent;
 import kontiki.node.kubelet.files.PathHandle;

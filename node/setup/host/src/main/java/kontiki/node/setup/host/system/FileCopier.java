@@ -13,6 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
+import kontiki.base.time.Deadline;
 import kontiki.node.kubelet.files.PathHandle;
 import org.jspecify.annotations.Nullable;
 

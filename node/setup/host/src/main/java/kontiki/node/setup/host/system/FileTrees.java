@@ -3,6 +3,8 @@ package kontiki.node.setup.host.system;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 
 /**
  * A host's operations on large directory trees that containers may be changing. None follows a link

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.time.TimedOutException;
 
 /**
  * The processes, files and time of a host. Code that reaches them only through this interface can

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
+import kontiki.base.time.Deadline;
 import kontiki.node.kubelet.files.FileAttributes;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.FilesystemSpace;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import kontiki.base.time.Deadline;
 import kontiki.node.kubelet.files.FileAttributes;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.PathHandle;

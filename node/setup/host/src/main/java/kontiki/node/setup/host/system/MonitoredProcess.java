@@ -10,6 +10,7 @@ import java.util.Optional;
 import kontiki.base.process.CommandRunner;
 import kontiki.base.process.RunningCommand;
 import kontiki.base.text.Units;
+import kontiki.base.time.TimedOutException;
 
 /**
  * A child process that may run for hours. It reports how much it has read, and is stopped if it

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import kontiki.base.time.Deadline;
 import kontiki.node.kubelet.files.FileExtents;
 import kontiki.node.kubelet.files.FileExtents.Extent;
 import kontiki.node.kubelet.files.PathHandle;

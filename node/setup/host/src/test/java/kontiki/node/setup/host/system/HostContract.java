@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +33,7 @@ abstract class HostContract {
   }
 
   FileTrees.Summary summarize(TimeRange since) throws IOException {
-    return host.trees().summarize(List.of(volume), since, Deadline.none(host));
+    return host.trees().summarize(List.of(volume), since, Deadline.NONE);
   }
 
   @Test
@@ -73,7 +75,8 @@ abstract class HostContract {
             new FileTrees.Summary(4, 8, 2, 3, "volume/old/file".length(), summary.fingerprint()));
     assertThatThrownBy(() ->
             host.trees()
-                .summarize(List.of(volume), since, Deadline.after(host, Duration.ofSeconds(-1))))
+                .summarize(
+                    List.of(volume), since, Deadline.after(host::nanoTime, Duration.ofSeconds(-1))))
         .isInstanceOf(TimedOutException.class);
   }
 
@@ -82,8 +85,8 @@ abstract class HostContract {
     test.write(volume.resolve("index"), "0");
     test.writeMapped(volume.resolve("index"), "1");
     long before = summarize(TimeRange.NONE).fingerprint();
-    host.trees().sync(root, Deadline.none(host));
-    host.trees().touchChanged(List.of(volume), TimeRange.NONE, Deadline.none(host));
+    host.trees().sync(root, Deadline.NONE);
+    host.trees().touchChanged(List.of(volume), TimeRange.NONE, Deadline.NONE);
     assertThat(summarize(TimeRange.NONE).fingerprint()).isEqualTo(before);
 
     test.awaitNextFileTime();
@@ -91,8 +94,7 @@ abstract class HostContract {
     long written = summarize(TimeRange.NONE).fingerprint();
     test.awaitNextFileTime();
     host.trees()
-        .touchChanged(
-            List.of(volume), new TimeRange(Instant.MIN, Instant.MAX), Deadline.none(host));
+        .touchChanged(List.of(volume), new TimeRange(Instant.MIN, Instant.MAX), Deadline.NONE);
 
     assertThat(List.of(before, written, summarize(TimeRange.NONE).fingerprint()))
         .doesNotHaveDuplicates();
@@ -106,13 +108,13 @@ abstract class HostContract {
     test.writeMapped(volume.resolve("mapped"), "1");
     host.createDirectory(root.resolve("work"));
     FileTrees.Mirror mirror = host.trees().mirror(List.of(volume), root.resolve("work"));
-    mirror.prepare(Deadline.none(host));
+    mirror.prepare(Deadline.NONE);
     test.writeMapped(volume.resolve("mapped"), "2");
     test.write(volume.resolve("replaced"), "longer");
     host.delete(volume.resolve("deleted"));
     host.move(volume.resolve("old"), volume.resolve("new"));
 
-    mirror.complete(Deadline.none(host));
+    mirror.complete(Deadline.NONE);
     test.writeMapped(volume.resolve("mapped"), "3");
 
     Path copy = mirror.directory().resolve("volume");

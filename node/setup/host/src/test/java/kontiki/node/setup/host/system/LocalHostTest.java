@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 import kontiki.node.kubelet.files.FileExtents;
 import kontiki.node.kubelet.files.PathHandle;
 import org.junit.jupiter.api.Test;
@@ -112,10 +114,10 @@ class LocalHostTest extends HostContract {
     python(CHANGE, source, seed);
     FileTrees.Mirror mirror =
         host.trees().mirror(List.of(source), Files.createDirectory(directory.resolve("work")));
-    mirror.prepare(Deadline.none(host));
+    mirror.prepare(Deadline.NONE);
     python(CHANGE, source, seed + 1);
 
-    mirror.complete(Deadline.none(host));
+    mirror.complete(Deadline.NONE);
 
     assertThat(python(DESCRIBE, mirror.directory().resolve("source")))
         .hasSizeGreaterThan(1000)
@@ -150,7 +152,7 @@ class LocalHostTest extends HostContract {
     Files.writeString(source.resolve("a"), "x".repeat(20 << 20));
     Files.createFile(source.resolve("b"));
     Files.createLink(source.resolve("link"), source.resolve("a"));
-    Deadline never = Deadline.none(host);
+    Deadline never = Deadline.NONE;
     for (int seed = 0; seed < 12; seed++) {
       Path work = Files.createDirectory(disk.resolve("work-of-large"));
       FileTrees.Mirror mirror = host.trees().mirror(List.of(source), work);

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 
 /** The trees of a {@link MemoryHost}. Not thread-safe. */
 public final class MemoryFileTrees implements FileTrees {

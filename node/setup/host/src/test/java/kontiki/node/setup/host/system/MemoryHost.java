@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 
 /**
  * A host in memory. Each call first goes to an interceptor, which can change the files, make the

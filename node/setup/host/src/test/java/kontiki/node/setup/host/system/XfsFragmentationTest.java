@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import kontiki.base.time.Deadline;
 import kontiki.node.kubelet.files.FileExtents;
 import kontiki.node.kubelet.files.PathHandle;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,7 @@ class XfsFragmentationTest {
   private static final int PAGE_BYTES = 8192;
 
   private final Host host = new LocalHost();
-  private final Deadline never = Deadline.none(host);
+  private final Deadline never = Deadline.NONE;
   private final Random random = new Random(1);
 
   /** What the file must have. */

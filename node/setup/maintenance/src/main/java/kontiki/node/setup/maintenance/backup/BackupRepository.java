@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.host.system.Command;
-import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.TimeRange;
@@ -312,7 +312,7 @@ public final class BackupRepository {
   Restic.Saved store(Manifest manifest, Path directory, long nodeBytes, String cluster)
       throws IOException {
     host.write(directory.resolve(Manifest.FILE), Json.write(manifest));
-    Deadline never = Deadline.none(host);
+    Deadline never = Deadline.NONE;
     long bytes =
         nodeBytes + host.trees().summarize(List.of(directory), TimeRange.NONE, never).bytes();
     List<String> tags =

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.FileTrees;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.Stopwatch;
 import kontiki.node.setup.host.system.TimeRange;
-import kontiki.node.setup.host.system.TimedOutException;
 import kontiki.node.setup.maintenance.backup.Manifest.Consistency;
 import kontiki.node.setup.maintenance.backup.NodeTask.PodHooks;
 import kontiki.node.setup.maintenance.backup.NodeTask.Volume;
@@ -260,7 +260,8 @@ final class GroupCopier {
   private void defragment(FileTrees.Mirror mirror) {
     context.progress().accept("removing the copy of " + subject() + " from the node's disk");
     try {
-      mirror.discardAndDefragment(Deadline.after(host, job.deadline().remaining().dividedBy(4)));
+      mirror.discardAndDefragment(
+          Deadline.after(host::nanoTime, job.deadline().remaining().dividedBy(4)));
     } catch (IOException failed) {
       context
           .progress()
@@ -276,7 +277,7 @@ final class GroupCopier {
       return Optional.empty();
     }
     Set<String> containers = pods.containers(current);
-    Deadline deadline = Deadline.after(host, limit).orEarlier(job.deadline());
+    Deadline deadline = Deadline.after(host::nanoTime, limit).orEarlier(job.deadline());
     try {
       pods.pause(containers, limit);
       long before = summarize(deadline).fingerprint();

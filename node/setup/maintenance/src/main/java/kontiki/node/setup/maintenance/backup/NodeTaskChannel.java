@@ -21,9 +21,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import kontiki.base.time.Deadline;
 import kontiki.node.cri.CriException;
 import kontiki.node.setup.host.system.Command;
-import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.LocalHost;
@@ -136,7 +136,7 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements Nod
       SecretCipher cipher = SecretCipher.random();
       SystemObjects.writeSecret(api(), secretName(node), task, cipher);
       try {
-        return call(node, cipher, Deadline.after(new LocalHost(), timeLimit(task)), progress);
+        return call(node, cipher, Deadline.after(timeLimit(task)), progress);
       } finally {
         client
             .resource(Secret.class)

@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.base.process.Distribution;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 import kontiki.node.setup.host.system.Command;
-import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.Host;
-import kontiki.node.setup.host.system.TimedOutException;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -215,7 +215,7 @@ public final class Restic {
   Saved backupAll(Path directory, List<String> tags, String subject) throws IOException {
     List<String> entries =
         host.list(directory).stream().map(entry -> String.valueOf(entry.getFileName())).toList();
-    return backup(new Source(directory, entries, "", subject), tags, Deadline.none(host));
+    return backup(new Source(directory, entries, "", subject), tags, Deadline.NONE);
   }
 
   Saved backup(Source source, List<String> tags, Deadline deadline) throws IOException {
@@ -354,7 +354,7 @@ public final class Restic {
     if (!hasOnlyKeptLabels(result.errors())) {
       var _ = result.require(restore.activity());
     }
-    host.trees().sync(target, Deadline.none(host));
+    host.trees().sync(target, Deadline.NONE);
   }
 
   /**

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.base.text.Units;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.FileTrees;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.Stopwatch;
-import kontiki.node.setup.host.system.TimedOutException;
 import kontiki.node.setup.maintenance.backup.Manifest.Consistency;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
 import kontiki.node.setup.maintenance.backup.NodeTask.Volume;
@@ -108,7 +108,7 @@ final class VolumeSaver {
 
   private void saveNamespace(String namespace, List<Volume> pending) {
     Duration time = Duration.ofSeconds(task.limits().of(namespace).seconds());
-    Deadline budget = Deadline.after(host, time);
+    Deadline budget = Deadline.after(host::nanoTime, time);
     while (!pending.isEmpty()) {
       List<Volume> volumes = List.copyOf(pending);
       try {

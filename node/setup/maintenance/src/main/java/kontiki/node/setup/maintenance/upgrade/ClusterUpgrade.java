@@ -159,7 +159,7 @@ public final class ClusterUpgrade implements AutoCloseable {
   /** Replaces the previous request, unless another command has done so. */
   private void publish(UpgradeRequest next) throws IOException, InterruptedException {
     var _ =
-        ApiRetry.call(() ->
+        UpgradeRequest.retry(() ->
             ownConfigMap()
                 .map(map -> {
                   map.setData(next.data());
@@ -176,7 +176,7 @@ public final class ClusterUpgrade implements AutoCloseable {
   }
 
   private void checkNotReplaced() throws IOException, InterruptedException {
-    if (ApiRetry.call(this::ownConfigMap).isEmpty()) {
+    if (UpgradeRequest.retry(this::ownConfigMap).isEmpty()) {
       throw new IOException("another 'upgrade cluster' has taken over: follow its output");
     }
   }
@@ -193,7 +193,8 @@ public final class ClusterUpgrade implements AutoCloseable {
     while (true) {
       Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
       checkNotReplaced();
-      for (Node node : ApiRetry.call(() -> api.resource(Node.class).listAll(selection)).items()) {
+      for (Node node :
+          UpgradeRequest.retry(() -> api.resource(Node.class).listAll(selection)).items()) {
         if (names.contains(name(node))) {
           UpgradeReport.of(node, request).ifPresent(report -> record(name(node), report, reports));
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -128,19 +129,14 @@ public record HostUpgrade(ClusterSpec spec, StepPrinter printer, Consumer<String
 
   /** Tries again after a timeout, as on an overloaded host. */
   private Path downloadSnapshot() throws IOException, InterruptedException {
-    Poller poller = new Poller(HEALTH_TIMEOUT, POLL_INTERVAL);
-    while (true) {
-      try {
-        return new LocalSnapshots(spec)
-            .takeBeforeUpgrade(ClusterBackup.runningMember(spec, spec.etcdEndpoints()));
-      } catch (IOException failed) {
-        Status.Code code = Status.fromThrowable(failed).getCode();
-        if ((code != Status.Code.DEADLINE_EXCEEDED && code != Status.Code.UNAVAILABLE)
-            || !poller.pause()) {
-          throw failed;
-        }
-      }
-    }
+    return new Poller(HEALTH_TIMEOUT, POLL_INTERVAL)
+        .retry(
+            () ->
+                new LocalSnapshots(spec)
+                    .takeBeforeUpgrade(ClusterBackup.runningMember(spec, spec.etcdEndpoints())),
+            failed ->
+                EnumSet.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE)
+                    .contains(Status.fromThrowable(failed).getCode()));
   }
 
   /** A component that failed in an earlier run is no longer outdated, but must stop this one. */

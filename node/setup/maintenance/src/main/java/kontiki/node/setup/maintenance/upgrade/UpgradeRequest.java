@@ -1,11 +1,15 @@
 package kontiki.node.setup.maintenance.upgrade;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
+import kontiki.base.time.Poller;
 import kontiki.node.setup.spec.KubeadmConfigMap;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 
 /**
@@ -19,6 +23,17 @@ import kontiki.orchestrator.client.Resource;
  */
 record UpgradeRequest(String id, String release, String node) {
   static final String CONFIG_MAP = "kontiki-upgrade";
+
+  /** Longer than the time that an upgrade gives a control plane to restart. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(4);
+
+  /** Repeats idempotent requests while the API server restarts. */
+  static <T> T retry(Supplier<T> requests) throws InterruptedException {
+    return new Poller(RETRY_TIMEOUT, Duration.ofSeconds(1))
+        .retry(
+            requests::get,
+            e -> e instanceof ApiException failed && (failed.isRetriable() || failed.isConflict()));
+  }
 
   static UpgradeRequest create(String release, String node) {
     return new UpgradeRequest(UUID.randomUUID().toString(), release, node);

@@ -45,7 +45,7 @@ public final class UpgradeResponder {
 
   /** Does nothing if there is no request for this host. */
   public void run(ApiClient api) throws InterruptedException {
-    Optional<UpgradeRequest> request = ApiRetry.call(() -> UpgradeRequest.find(api, node));
+    Optional<UpgradeRequest> request = UpgradeRequest.retry(() -> UpgradeRequest.find(api, node));
     if (request.isPresent()) {
       UpgradeReport result = handle(api, request.get());
       printer.step(
@@ -104,7 +104,7 @@ public final class UpgradeResponder {
 
   private void write(ApiClient api, UpgradeReport report) throws InterruptedException {
     var _ =
-        ApiRetry.call(() -> {
+        UpgradeRequest.retry(() -> {
           report.write(api, node);
           return report;
         });

@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.host.system.Command;
-import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.MemoryFile;
 import kontiki.node.setup.host.system.MemoryHost;
 import kontiki.orchestrator.api.tree.Json;
@@ -102,7 +102,7 @@ public final class FakeRestic implements MemoryHost.Program {
             host,
             command,
             operands.subList(2, operands.size()),
-            Deadline.after(host, command.timeout()));
+            Deadline.after(host::nanoTime, command.timeout()));
     String location = call.flags("repo").getFirst();
     String password = command.context().input();
     Repository repository = repositories.get(location);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.host.system.MemoryClock;
 import kontiki.node.setup.host.system.MemoryHost;
 import kontiki.node.setup.maintenance.backup.NodeTask.Hook;
@@ -68,7 +68,7 @@ class PodControlTest {
     Hook unlock = new Hook("main", List.of("unlock"), 30, true);
     for (String pod : pods) {
       var hooks = new PodHooks(pod, "shop/" + pod, null, unlock, List.of("shop/data"), null);
-      control.runPreHooks(List.of(hooks), Deadline.none(host));
+      control.runPreHooks(List.of(hooks), Deadline.NONE);
     }
     control.pause(new TreeSet<>(List.of(pods)), Duration.ofSeconds(10));
     return control;

@@ -10,8 +10,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.host.system.Command;
-import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.TestHost;
 import kontiki.node.setup.host.system.TimeRange;
@@ -62,7 +62,7 @@ abstract class ResticContract {
 
   Restic.Saved backup(String parent, String... entries) throws IOException {
     var source = new Restic.Source(volumes, List.of(entries), parent, "a volume");
-    return restic.backup(source, List.of("backup=7"), Deadline.none(host));
+    return restic.backup(source, List.of("backup=7"), Deadline.NONE);
   }
 
   NodeTask.Restored restore(String snapshot, NodeTask.IfExists ifExists) throws IOException {
@@ -95,7 +95,7 @@ abstract class ResticContract {
   @Test
   void removingATagReplacesTheSnapshot() throws IOException {
     var source = new Restic.Source(volumes, List.of(HANDLE), "", "a volume");
-    String old = restic.backup(source, List.of("backup=7", "draft"), Deadline.none(host)).id();
+    String old = restic.backup(source, List.of("backup=7", "draft"), Deadline.NONE).id();
 
     restic.removeTag(old, "draft");
 
@@ -137,9 +137,7 @@ abstract class ResticContract {
 
     host.trees()
         .touchChanged(
-            List.of(file.getParent()),
-            new TimeRange(Instant.MIN, Instant.MAX),
-            Deadline.none(host));
+            List.of(file.getParent()), new TimeRange(Instant.MIN, Instant.MAX), Deadline.NONE);
 
     assertThat(restic.read(backup(parent, HANDLE).id(), HANDLE + "/file")).isEqualTo("later");
   }

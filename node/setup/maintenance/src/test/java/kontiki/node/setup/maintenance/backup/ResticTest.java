@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.host.system.Command;
-import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.TestHost;
 import kontiki.node.setup.maintenance.backup.NodeTask.IfExists;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ class ResticTest extends ResticContract {
                 new Restic.Source(volumes, List.of(HANDLE, ofFile), "", "bind mounts"),
                 List.of(directory, file),
                 List.of(),
-                Deadline.none(host))
+                Deadline.NONE)
             .id();
     test.write(directory.resolve("table"), "newer");
     Files.delete(file);

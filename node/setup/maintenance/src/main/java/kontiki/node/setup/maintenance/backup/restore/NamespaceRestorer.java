@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
@@ -215,7 +215,7 @@ public final class NamespaceRestorer {
 
   /** A quota refuses or ignores everything until its controller has counted the usage. */
   private void awaitUsage(Stored quota) throws IOException {
-    Deadline deadline = Deadline.after(context.host(), QUOTA_TIMEOUT);
+    Deadline deadline = Deadline.after(context.host()::nanoTime, QUOTA_TIMEOUT);
     while (!quota.object().objectOrEmpty("spec", "hard").isEmpty()
         && api.get(creator.path(quota)).objectOrEmpty("status", "hard").isEmpty()) {
       deadline.check("waiting for the controller manager");

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
@@ -30,7 +30,7 @@ record ReleasedPvs(BackupContext context, String namespace, Predicate<String> is
    * A node lists a deleted volume only after the request to delete it, just before its PV is gone.
    */
   void awaitDeletions() throws IOException {
-    Deadline deadline = Deadline.after(context.host(), TIMEOUT);
+    Deadline deadline = Deadline.after(context.host()::nanoTime, TIMEOUT);
     List<JsonObject> pending = beingDeleted();
     if (!pending.isEmpty()) {
       context.progress().accept("waiting for the nodes to keep the data of the deleted PVCs");

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import kontiki.node.setup.host.system.Deadline;
+import kontiki.base.time.Deadline;
+import kontiki.base.time.TimedOutException;
 import kontiki.node.setup.host.system.MemoryFile;
 import kontiki.node.setup.host.system.MemoryHost;
-import kontiki.node.setup.host.system.TimedOutException;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.ContainerRuntime;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -142,7 +142,7 @@ final class SimulatedNode implements ContainerRuntime {
     }
     container.isLocked = command.getFirst().equals("lock") && !container.has("failing");
     if (container.has("slow")) {
-      host.work(Duration.ofSeconds(timeoutSeconds), Deadline.none(host));
+      host.work(Duration.ofSeconds(timeoutSeconds), Deadline.NONE);
     }
     if (container.has("sparse")) {
       write(container.volumes.getFirst(), "dump", "").setSize(1L << 50);

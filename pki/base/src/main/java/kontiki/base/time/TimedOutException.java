@@ -1,4 +1,4 @@
-package kontiki.node.setup.host.system;
+package kontiki.base.time;
 
 import java.io.IOException;
 

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.base.time;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -21,11 +21,16 @@ public final class Backoff {
     this.random = random;
   }
 
+  /** Returns the delay without jitter after a number of failures, which is at least 1. */
+  public static Duration delay(Duration initial, Duration max, int failures) {
+    Duration delay = initial.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
+    return delay.compareTo(max) > 0 ? max : delay;
+  }
+
   /** Returns the next delay, and doubles the following one. */
   public Duration next() {
-    long nanos = initial.toNanos() << Math.min(failures, MAX_DOUBLINGS);
-    nanos = Math.min(nanos, max.toNanos());
     failures++;
+    long nanos = delay(initial, max, failures).toNanos();
     return Duration.ofNanos(nanos / 2 + (long) (random.nextDouble() * (nanos - nanos / 2)));
   }
 
