@@ -11,6 +11,9 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.value.Sha256;
+import org.apache.commons.codec.digest.Crypt;
+import org.apache.commons.codec.digest.DigestUtils;
+import org.apache.commons.codec.digest.Md5Crypt;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /** The hash of one password in an htpasswd file. Its cost is bounded. Immutable. */
@@ -27,9 +30,10 @@ public final class HtpasswdHash {
   private static final int SHA1_BYTES = 20;
   private static final String PLAIN = "{PLAIN}";
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
-  private static final Pattern MD5 = Pattern.compile("(\\$(?:1|apr1)\\$)([^$]{0,8})\\$(.{22})");
+  private static final Pattern MD5 =
+      Pattern.compile("(\\$(?:1|apr1)\\$)[./A-Za-z0-9]{1,8}\\$.{22}");
   private static final Pattern SHA2 =
-      Pattern.compile("\\$([56])\\$(?:rounds=(\\d{1,9})\\$)?([^$]{0,16})\\$(.{43}|.{86})");
+      Pattern.compile("\\$[56]\\$(?:rounds=(\\d{1,9})\\$)?[./A-Za-z0-9]{1,16}\\$(?:.{43}|.{86})");
   private static final Pattern SHA1 =
       Pattern.compile(
           "\\{S?SHA}((?:[A-Za-z0-9+/]{4}){6,30}[A-Za-z0-9+/]{2}(?:[A-Za-z0-9+/]{2}|[A-Za-z0-9+/]=|==))");
@@ -68,10 +72,11 @@ public final class HtpasswdHash {
     return Optional.of(pattern.matcher(text)).filter(Matcher::matches);
   }
 
+  /** The function gets a copy, because Commons Codec overwrites the password with zeros. */
   private static Predicate<byte[]> hashesTo(String expected, Function<byte[], String> hash) {
     return password ->
         MessageDigest.isEqual(
-            hash.apply(password).getBytes(ISO_8859_1), expected.getBytes(ISO_8859_1));
+            hash.apply(password.clone()).getBytes(ISO_8859_1), expected.getBytes(ISO_8859_1));
   }
 
   private static Optional<Predicate<byte[]>> bcrypt(String text) {
@@ -83,26 +88,16 @@ public final class HtpasswdHash {
 
   private static Optional<Predicate<byte[]>> md5(String text) {
     return match(MD5, text)
-        .map(parts -> {
-          String prefix = parts.group(1);
-          byte[] salt = parts.group(2).getBytes(ISO_8859_1);
-          return hashesTo(parts.group(3), password -> DigestCrypt.md5(password, prefix, salt));
-        });
+        .map(parts -> parts.group(1))
+        .map(prefix -> hashesTo(text, password -> Md5Crypt.md5Crypt(password, text, prefix)));
   }
 
   private static Optional<Predicate<byte[]>> sha2(String text) {
     return match(SHA2, text)
-        .flatMap(parts -> {
-          int rounds =
-              parts.group(2) == null ? DEFAULT_SHA_ROUNDS : Integer.parseInt(parts.group(2));
-          boolean is512 = parts.group(1).equals("6");
-          byte[] salt = parts.group(3).getBytes(ISO_8859_1);
-          return rounds < MIN_SHA_ROUNDS || rounds > MAX_SHA_ROUNDS
-              ? Optional.empty()
-              : Optional.of(
-                  hashesTo(
-                      parts.group(4), password -> DigestCrypt.sha2(password, is512, salt, rounds)));
-        });
+        .map(
+            parts -> parts.group(1) == null ? DEFAULT_SHA_ROUNDS : Integer.parseInt(parts.group(1)))
+        .filter(rounds -> rounds >= MIN_SHA_ROUNDS && rounds <= MAX_SHA_ROUNDS)
+        .map(_ -> hashesTo(text, password -> Crypt.crypt(password, text)));
   }
 
   private static Optional<Predicate<byte[]>> sha1(String text) {
@@ -111,7 +106,7 @@ public final class HtpasswdHash {
         .filter(bytes -> bytes.length >= SHA1_BYTES)
         .map(bytes ->
             password -> {
-              MessageDigest digest = DigestCrypt.digest("SHA-1");
+              MessageDigest digest = DigestUtils.getSha1Digest();
               digest.update(password);
               digest.update(bytes, SHA1_BYTES, bytes.length - SHA1_BYTES);
               return MessageDigest.isEqual(digest.digest(), Arrays.copyOf(bytes, SHA1_BYTES));
@@ -119,8 +114,7 @@ public final class HtpasswdHash {
   }
 
   private static Optional<Predicate<byte[]>> des(String text) {
-    return match(DES, text)
-        .map(parts -> hashesTo(text, password -> DesCrypt.hash(password, text.substring(0, 2))));
+    return match(DES, text).map(_ -> hashesTo(text, password -> Crypt.crypt(password, text)));
   }
 
   private static Optional<Predicate<byte[]>> plain(String text) {

@@ -30,7 +30,9 @@ class HtpasswdHashTest {
         "abhfCpXqd4GrI"
       })
   void acceptsOnlyTheRightPassword(String hash) {
-    assertThat(matches(hash, "correct horse é")).isTrue();
+    byte[] password = "correct horse é".getBytes(StandardCharsets.UTF_8);
+    assertThat(HtpasswdHash.parse(hash).orElseThrow().matches(password)).isTrue();
+    assertThat(password).asString(StandardCharsets.UTF_8).isEqualTo("correct horse é");
     assertThat(matches(hash, "Correct horse é")).isFalse();
     assertThat(matches(hash, "")).isFalse();
     assertThat(matches(hash, hash)).isFalse();
@@ -55,6 +57,10 @@ class HtpasswdHashTest {
         "secret",
         "{SHA}x",
         "$2y$13$abcdefghijklmnopqrstuuNKTrdYIyJepeBe0WMJS4ZyMwX4aEJLK",
+        "$1$$KhJsixuZP0mAb705KB9Yw.",
+        "$5$a+b$QNjVJlZ3EldwZpGhLTAMO9le1ckY4OCSPUNaHZuFfh2",
+        // Commons Codec would take this salt for the number of rounds.
+        "$5$rounds=999999999$QNjVJlZ3EldwZpGhLTAMO9le1ckY4OCSPUNaHZuFfh2",
         "$5$rounds=999999999$xy$QNjVJlZ3EldwZpGhLTAMO9le1ckY4OCSPUNaHZuFfh2"
       })
   void rejectsUnknownAndExpensiveHashes(String hash) {
