@@ -12,7 +12,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <staging>${project.build.directory}/staging</staging>
     <!-- The libraries with which `kontiki chaos` runs members in containers. No other command has them on its class path. -->
-    <container.groups>org.testcontainers,com.github.docker-java,net.java.dev.jna,org.apache.commons,commons-io,org.rnorth.duct-tape</container.groups>
+    <container.groups>org.testcontainers,com.github.docker-java,net.java.dev.jna,org.rnorth.duct-tape</container.groups>
     <!-- The native libraries of this host. On other hosts than those of the profiles below, they stay in their jars. -->
     <native.libraries>none</native.libraries>
     <!-- For the profile "packages": amd64, arm64 or both, separated by a space. The default is the host's. -->

@@ -1,5 +1,6 @@
 package kontiki.node.setup.host.images;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,8 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * An image in an archive, for this host's architecture, whose blobs match their digests.
@@ -46,29 +49,41 @@ record ArchivedImage(
 
   /** Writes an OCI archive of only this image, under one name. */
   void write(String name, TarFile from, OutputStream out, ProgressBar progress) throws IOException {
+    var buffer = new BufferedOutputStream(out, TarFile.BUFFER_BYTES);
+    var tar = new TarArchiveOutputStream(buffer);
+    // The plain format is limited to files of 8 GiB.
+    tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
     for (Blob blob : blobs()) {
-      out.write(TarFile.header(blob.path(), blob.entry().size()));
-      from.copy(blob.entry(), out, progress);
-      out.write(new byte[TarFile.padding(blob.entry().size())]);
+      begin(tar, blob.path(), blob.entry().size());
+      from.copy(blob.entry(), tar, progress);
+      tar.closeArchiveEntry();
     }
     byte[] bytes = manifest.getBytes(StandardCharsets.UTF_8);
     String hex = Sha256.hex(bytes);
     JsonObject descriptor =
         JsonObject.of("mediaType", manifestType, "digest", "sha256:" + hex, "size", bytes.length)
             .put("annotations", JsonObject.of(ImageArchiveReader.NAME, name));
-    write(out, "blobs/sha256/" + hex, bytes);
-    write(out, "oci-layout", Json.write(JsonObject.of("imageLayoutVersion", "1.0.0")));
+    write(tar, "blobs/sha256/" + hex, bytes);
+    write(tar, "oci-layout", Json.write(JsonObject.of("imageLayoutVersion", "1.0.0")));
     // Written last, so that a truncated stream creates no image.
     write(
-        out,
+        tar,
         "index.json",
         Json.write(JsonObject.of("schemaVersion", 2, "manifests", JsonArray.of(descriptor))));
-    out.write(new byte[2 * TarFile.BLOCK]);
+    tar.finish();
+    buffer.flush();
   }
 
-  private static void write(OutputStream out, String name, byte[] content) throws IOException {
-    out.write(TarFile.header(name, content.length));
-    out.write(content);
-    out.write(new byte[TarFile.padding(content.length)]);
+  private static void write(TarArchiveOutputStream tar, String name, byte[] content)
+      throws IOException {
+    begin(tar, name, content.length);
+    tar.write(content);
+    tar.closeArchiveEntry();
+  }
+
+  private static void begin(TarArchiveOutputStream tar, String name, long size) throws IOException {
+    var entry = new TarArchiveEntry(name);
+    entry.setSize(size);
+    tar.putArchiveEntry(entry);
   }
 }

@@ -23,6 +23,8 @@ import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.orchestrator.api.value.Sha256;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,6 +194,38 @@ class ImageArchiveReaderTest {
       byte[] start = Arrays.copyOf(PAUSE, size);
       assertThatThrownBy(() -> read(start)).as("%d", size).hasMessageContaining("truncated");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gnu", "pax"})
+  void reportsTruncatedAndDamagedExtendedHeaders(String format) throws IOException {
+    put("a".repeat(150), LAYER);
+    byte[] whole = pack(format);
+    int end = new String(whole, ISO_8859_1).indexOf(LAYER) + TarFile.BLOCK;
+    for (int size = TarFile.BLOCK; size <= end; size += 128) {
+      byte[] start = Arrays.copyOf(whole, size);
+      assertThatThrownBy(() -> read(start)).as("%d", size).hasMessageContaining("truncated");
+    }
+    Random random = new Random(32);
+    for (int round = 0; round < 500; round++) {
+      byte[] damaged = whole.clone();
+      damaged[random.nextInt(end)] = (byte) random.nextInt(256);
+      assertThatThrownBy(() -> read(damaged)).isExactlyInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void limitsTheSizeOfExtendedHeaders() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (var tar = new TarArchiveOutputStream(bytes)) {
+      for (String comment : List.of("short", "x".repeat(1 << 20))) {
+        var entry = new TarArchiveEntry("file");
+        entry.addPaxHeader("comment", comment);
+        tar.putArchiveEntry(entry);
+        tar.closeArchiveEntry();
+      }
+    }
+    assertThatThrownBy(() -> read(bytes.toByteArray())).hasMessageContaining("damaged at byte");
   }
 
   @Test
