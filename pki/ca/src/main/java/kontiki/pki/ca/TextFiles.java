@@ -14,10 +14,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decodes the text files that users give, however their editor saved them: UTF-8 or UTF-16, with or
- * without a byte order mark (BOM). Stateless.
+ * Decodes the text files that users give: UTF-8, or UTF-16 if they start with its byte order mark
+ * (BOM). No other encoding is guessed. Stateless.
  */
 public final class TextFiles {
+  /** What is wrong with a file in any other encoding. It follows the file's name in a message. */
+  public static final String WRONG_ENCODING =
+      " is neither UTF-8 text nor UTF-16 with a byte order mark; save it as UTF-8";
+
   private static final String BOM = "\uFEFF";
 
   /** Files that were concatenated have a BOM where each of them began. */
@@ -41,15 +45,23 @@ public final class TextFiles {
    * @throws IOException when it is not text
    */
   public static String decode(byte[] bytes, String origin) throws IOException {
-    return decode(bytes, charset(bytes), origin);
+    return rejectNul(decodeStrictly(bytes, origin), origin);
   }
 
-  private static String decode(byte[] bytes, Charset charset, String origin) throws IOException {
+  private static String decodeStrictly(byte[] bytes, String origin) throws IOException {
     try {
-      return withoutBoms(charset.newDecoder().decode(ByteBuffer.wrap(bytes)));
+      return withoutBoms(charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)));
     } catch (CharacterCodingException e) {
-      throw new IOException(origin + " is not UTF-8 or UTF-16 text; save it as UTF-8", e);
+      throw new IOException(origin + WRONG_ENCODING, e);
     }
+  }
+
+  /** Rejects UTF-16 without a BOM, which is often valid UTF-8 with a NUL beside each character. */
+  public static String rejectNul(String text, String origin) throws IOException {
+    if (text.indexOf(0) >= 0) {
+      throw new IOException(origin + WRONG_ENCODING);
+    }
+    return text;
   }
 
   /** Reads a PEM file, whose comments may be in any encoding. */
@@ -62,14 +74,9 @@ public final class TextFiles {
     return withoutBoms(new String(bytes, charset(bytes)));
   }
 
-  /** Reads the first line of the file. UTF-16 needs a BOM here, since nothing is guessed. */
+  /** Reads the first line of the file. It may have NULs, as an existing passphrase can. */
   public static String readPassphrase(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    boolean hasUtf16Bom = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
-    return decode(bytes, hasUtf16Bom ? charset(bytes) : UTF_8, file.toString())
-        .lines()
-        .findFirst()
-        .orElse("");
+    return decodeStrictly(Files.readAllBytes(file), file.toString()).lines().findFirst().orElse("");
   }
 
   /** Returns why a new passphrase could never be typed; empty if it can. */
@@ -88,13 +95,9 @@ public final class TextFiles {
     return BOM_AT_LINE_START.matcher(text).replaceAll("");
   }
 
-  /** Detects the charset from the BOM, or else from the zero byte in a UTF-16 ASCII character. */
+  /** The decoder of UTF-16 takes the byte order from the BOM. */
   private static Charset charset(byte[] bytes) {
-    int first = bytes.length < 2 ? 1 : bytes[0] & 0xff;
-    int second = bytes.length < 2 ? 1 : bytes[1] & 0xff;
-    if (first == 0 || (first == 0xfe && second == 0xff)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return second == 0 || (first == 0xff && second == 0xfe) ? StandardCharsets.UTF_16LE : UTF_8;
+    int start = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+    return start == 0xfeff || start == 0xfffe ? StandardCharsets.UTF_16 : UTF_8;
   }
 }

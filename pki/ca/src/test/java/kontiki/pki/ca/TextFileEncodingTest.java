@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -31,17 +30,29 @@ class TextFileEncodingTest {
             tempDir.resolve("file"), "\uFEFFcafé\r\n\uFEFFtwo", Charset.forName(charset));
     assertThat(TextFiles.read(file)).isEqualTo("café\r\ntwo");
     assertThat(TextFiles.readPassphrase(file)).isEqualTo("café");
-    Files.writeString(file, PHRASE, Charset.forName(charset));
-    assertThat(TextFiles.read(file)).isEqualTo(PHRASE);
-    assertThat(TextFiles.passphraseProblem(TextFiles.readPassphrase(file).toCharArray()).isEmpty())
-        .isEqualTo(charset.equals("UTF-8"));
   }
 
-  @Test
-  void reportsUnsupportedEncoding() throws IOException {
-    Path file = Files.writeString(tempDir.resolve("file"), "café", StandardCharsets.ISO_8859_1);
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16LE", "UTF-16BE", "X-UTF-32LE-BOM"})
+  void reportsUnsupportedEncoding(Charset charset) throws IOException {
+    Path file = Files.writeString(tempDir.resolve("file"), "café", charset);
     assertThatThrownBy(() -> TextFiles.read(file))
-        .hasMessage(file + " is not UTF-8 or UTF-16 text; save it as UTF-8");
+        .hasMessage(
+            file + " is neither UTF-8 text nor UTF-16 with a byte order mark; save it as UTF-8");
+  }
+
+  /** Without a BOM, the ASCII characters of such a file are valid UTF-8. */
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void reportsUtf16WithoutBom(Charset charset) throws IOException {
+    Path file = Files.writeString(tempDir.resolve("file"), "-----BEGIN CERTIFICATE-----", charset);
+    assertThatThrownBy(() -> TextFiles.read(file)).hasMessageEndingWith("save it as UTF-8");
+    assertThatThrownBy(() -> Pem.certificates(file)).hasMessageEndingWith("save it as UTF-8");
+    assertThatThrownBy(
+            () -> PkiFileContents.read(Files.readAllBytes(file), PHRASE::toCharArray, "file"))
+        .hasMessageEndingWith("save it as UTF-8");
+    assertThat(TextFiles.passphraseProblem(TextFiles.readPassphrase(file).toCharArray()))
+        .isPresent();
   }
 
   @Test

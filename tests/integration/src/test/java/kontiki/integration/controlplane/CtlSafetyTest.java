@@ -209,12 +209,14 @@ class CtlSafetyTest {
         "{\n\t\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"metadata\": {\"name\": \"%s\"}}";
     for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
       for (String form : List.of(yaml, json)) {
-        Path file = file(form.formatted("a") + form.formatted("b"), charset);
+        Path file = file("\uFEFF" + form.formatted("a") + form.formatted("b"), charset);
         assertThat(ok("apply --dry-run=server -f " + file))
             .isEqualTo(
                 "configmap/a created (server dry run)\nconfigmap/b created (server dry run)\n");
       }
     }
+    assertThat(ctl(kubeconfig, "apply -f " + file(json.formatted("a"), UTF_16LE)).text())
+        .contains("save it as UTF-8");
     Result empty = ctl(kubeconfig, "apply -f " + file("---\n"));
     assertThat(empty.code()).isOne();
     assertThat(empty.text()).contains("no objects passed to apply");

@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Parses and serializes YAML like kubectl (sigs.k8s.io/yaml): plain scalars follow YAML 1.1
  * (including {@code yes}, {@code on} and {@code 0777}), keys become strings, and output keys are
  * sorted. Aliases are expanded, and the copies count against the limits so that a small document
- * cannot become a large tree. Input may be UTF-8 or UTF-16, with or without byte order marks.
- * Stateless.
+ * cannot become a large tree. Input is UTF-8, or UTF-16 with a byte order mark. Stateless.
  */
 public final class Yaml {
   /** Matches byte order marks. Concatenated files can have one at the start of each file. */
   private static final Pattern BOM = Pattern.compile("(?m)^\uFEFF");
+
+  private static final String WRONG_ENCODING =
+      "the document is neither UTF-8 text nor UTF-16 with a byte order mark; save it as UTF-8";
 
   private Yaml() {}
 
@@ -82,26 +84,17 @@ public final class Yaml {
   }
 
   private static String decode(byte[] text) {
+    int start = text.length < 2 ? 0 : ByteBuffer.wrap(text).getChar();
+    Charset charset =
+        start == 0xfeff || start == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     try {
-      String decoded = charset(text).newDecoder().decode(ByteBuffer.wrap(text)).toString();
+      String decoded = charset.newDecoder().decode(ByteBuffer.wrap(text)).toString();
+      if (decoded.indexOf(0) >= 0) {
+        throw new TreeSyntaxException(WRONG_ENCODING);
+      }
       return decoded.indexOf(0xfeff) < 0 ? decoded : BOM.matcher(decoded).replaceAll("");
     } catch (CharacterCodingException e) {
-      throw new TreeSyntaxException("the document is not UTF-8", e);
+      throw new TreeSyntaxException(WRONG_ENCODING, e);
     }
-  }
-
-  /**
-   * Detects the encoding as in YAML 1.2, section 5.2: from the byte order mark, or from the zero
-   * byte of an ASCII character.
-   */
-  private static Charset charset(byte[] text) {
-    if (text.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    int start = ByteBuffer.wrap(text).getChar();
-    if (start == 0xfeff || text[0] == 0) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return start == 0xfffe || text[1] == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
   }
 }

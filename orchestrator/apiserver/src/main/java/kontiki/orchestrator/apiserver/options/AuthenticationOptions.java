@@ -210,6 +210,9 @@ public final class AuthenticationOptions {
   private static TokenFileAuthenticator staticTokens(Path path) {
     String flag = "--token-auth-file";
     String text = TextFiles.decodeLeniently(ApiServerFlagParser.readFile(flag, path));
+    if (text.indexOf(0) >= 0) {
+      throw new IllegalArgumentException(flag + ": " + path + TextFiles.WRONG_ENCODING);
+    }
     return ApiServerFlagParser.parseOrFail(flag, text, TokenFileAuthenticator::new);
   }
 

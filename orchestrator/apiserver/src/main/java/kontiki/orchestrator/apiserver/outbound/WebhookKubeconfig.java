@@ -112,7 +112,7 @@ public record WebhookKubeconfig(
       return null;
     }
     try {
-      return TextFiles.decodeLeniently(Files.readAllBytes(file.resolveSibling(name)));
+      return TextFiles.rejectNul(TextFiles.readPem(file.resolveSibling(name)), name);
     } catch (IOException e) {
       throw new IllegalArgumentException(file + ": " + fileField + " cannot be read: " + e, e);
     }

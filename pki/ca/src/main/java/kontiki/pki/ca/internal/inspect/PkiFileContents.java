@@ -100,12 +100,12 @@ public record PkiFileContents(
     String keyStore = bytes.length < 4 ? null : KEY_STORES.get(ByteBuffer.wrap(bytes).getInt());
     if (keyStore != null) {
       addKeyStore(builder, keyStore, bytes, passphrase.get(), origin);
-    } else if (text.contains("-----BEGIN ")) {
-      for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
-        addBlock(builder, block, origin);
-      }
     } else {
-      addDer(builder, bytes, passphrase, origin);
+      List<PemBlocks.Block> blocks = PemBlocks.blocks(text, origin);
+      blocks.forEach(block -> addBlock(builder, block, origin));
+      if (blocks.isEmpty()) {
+        addDer(builder, bytes, passphrase, origin);
+      }
     }
     PkiFileContents contents = builder.build();
     if (contents.equals(new Builder().build())) {

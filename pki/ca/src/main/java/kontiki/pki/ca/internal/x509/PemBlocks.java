@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.TextFiles;
 
 /** Reads and writes PEM blocks (RFC 7468) of any type. Depends only on the JDK. */
 public final class PemBlocks {
@@ -32,6 +33,10 @@ public final class PemBlocks {
    * @throws PkiException if a block is truncated or is not base64
    */
   public static List<Block> blocks(String text, String origin) {
+    // This is how "-BEGIN " reads in a file that was saved as UTF-16 without a byte order mark.
+    if (text.contains("-\0B\0E\0G\0I\0N\0 ")) {
+      throw new PkiException(origin + TextFiles.WRONG_ENCODING);
+    }
     List<Block> blocks = new ArrayList<>();
     int from = 0;
     while (true) {

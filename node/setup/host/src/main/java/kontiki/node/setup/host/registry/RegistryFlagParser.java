@@ -148,6 +148,6 @@ public record RegistryFlagParser(InputStream standardInput, Consumer<String> war
     if (bytes.length > MAX_FILE_BYTES) {
       throw new IllegalArgumentException("the file is larger than 512 KiB");
     }
-    return TextFiles.decodeLeniently(bytes);
+    return TextFiles.rejectNul(TextFiles.decodeLeniently(bytes), file);
   }
 }
