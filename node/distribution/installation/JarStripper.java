@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  * <p>Also removes the network libraries that Ratis bundles for its own transports, which Kontiki
  * replaces. Each JVM keeps the names of all files on its class path in its heap.
  *
+ * <p>Also unregisters dnsjava's resolver, which each process would load at its first lookup.
+ *
  * <p>Converts the classes of picocli to the format of Java 8. Theirs is too old for the AOT cache.
  */
 final class JarStripper {
@@ -32,7 +34,8 @@ final class JarStripper {
       Pattern.compile(
           "/org/apache/ratis/thirdparty/(io/grpc|io/netty/(handler|channel|resolver|bootstrap)"
               + "|com/google/gson|com/codahale)/.*"
-              + "|/META-INF/native/.*org_apache_ratis.*");
+              + "|/META-INF/native/.*org_apache_ratis.*"
+              + "|/META-INF/services/java.net.spi.InetAddressResolverProvider");
 
   private JarStripper() {}
 

@@ -1,6 +1,5 @@
 package kontiki.node.proxy.dns;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -13,34 +12,31 @@ import kontiki.node.proxy.dns.DnsRecordData.Soa;
 import kontiki.node.proxy.dns.DnsRecordData.Srv;
 import kontiki.node.proxy.dns.DnsRecordData.Text;
 import kontiki.node.proxy.dns.DnsResponse.Code;
+import org.xbill.DNS.DNSOutput;
+import org.xbill.DNS.ExtendedFlags;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
 
-/** Encodes one DNS message with name compression (RFC 1035, 4.1.4). Not thread-safe. */
+/**
+ * Encodes one DNS message with name compression (RFC 1035, 4.1.4). Not thread-safe.
+ *
+ * <p>dnsjava's {@code Message} is not used for two reasons. It drops all addresses of a name if
+ * some do not fit, which leaves none for a resolver that does not retry over TCP. And it compresses
+ * names regardless of case, so a target could take on the letter case of the query.
+ */
 final class DnsMessageWriter {
 
   private static final int POINTER = 0xc000;
   private static final int POINTER_LIMIT = 0x4000;
   private static final int OPT_BYTES = 11;
-  private static final int BAD_VERSION = 16;
-  private static final int DNSSEC_OK = 0x8000;
   private static final int REFRESH_SECONDS = 7200;
   private static final int EXPIRE_SECONDS = 86_400;
 
-  private final Buffer out = new Buffer();
+  private final DNSOutput out = new DNSOutput();
   private final Map<List<String>, Integer> names = new HashMap<>();
 
   private DnsMessageWriter() {}
-
-  /** An output buffer that can be truncated and patched. */
-  private static final class Buffer extends ByteArrayOutputStream {
-    void truncate(int length) {
-      count = length;
-    }
-
-    void set16(int position, int value) {
-      buf[position] = (byte) (value >> 8);
-      buf[position + 1] = (byte) value;
-    }
-  }
 
   /** Encodes a header-only response, for a query that could not be processed. */
   static byte[] headerOnly(int id, int flags, Code code) {
@@ -53,7 +49,7 @@ final class DnsMessageWriter {
   static byte[] badVersion(DnsQuery query) {
     DnsMessageWriter writer = new DnsMessageWriter();
     writer.writeQuestion(query, responseFlags(query.flags()));
-    writer.writeOpt(query, DnsQuery.MAX_UDP_BYTES, BAD_VERSION >> 4, 0);
+    writer.writeOpt(query, DnsQuery.MAX_UDP_BYTES, Rcode.BADVERS >> 4, 0);
     return writer.out.toByteArray();
   }
 
@@ -61,7 +57,7 @@ final class DnsMessageWriter {
   static byte[] encodeQuery(DnsQuery query, int id) {
     DnsMessageWriter writer = new DnsMessageWriter();
     writer.writeQuestion(query, query.flags());
-    writer.out.set16(0, id);
+    writer.out.writeU16At(id, 0);
     writer.writeOpt(query, query.maxUdpBytes(), 0, 0);
     return writer.out.toByteArray();
   }
@@ -80,10 +76,10 @@ final class DnsMessageWriter {
     int authority = complete ? writer.writeRecords(response.authority(), maxBytes) : 0;
     complete = complete && authority == response.authority().size();
     int additional = complete ? writer.writeRecords(response.additional(), maxBytes) : 0;
-    writer.out.set16(2, complete ? flags : flags | DnsQuery.TRUNCATED);
-    writer.out.set16(6, answers);
-    writer.out.set16(8, authority);
-    writer.out.set16(10, additional);
+    writer.out.writeU16At(complete ? flags : flags | DnsQuery.TRUNCATED, 2);
+    writer.out.writeU16At(answers, 6);
+    writer.out.writeU16At(authority, 8);
+    writer.out.writeU16At(additional, 10);
     writer.writeOpt(query, DnsQuery.MAX_UDP_BYTES, 0, additional);
     return writer.out.toByteArray();
   }
@@ -96,31 +92,28 @@ final class DnsMessageWriter {
   }
 
   private void writeHeader(int id, int flags) {
-    put16(id);
-    put16(flags);
+    out.writeU16(id);
+    out.writeU16(flags);
     for (int section = 0; section < 4; section++) {
-      put16(0);
+      out.writeU16(0);
     }
   }
 
   private void writeQuestion(DnsQuery query, int flags) {
     writeHeader(query.id(), flags);
-    out.set16(4, 1);
+    out.writeU16At(1, 4);
     writeName(query.name());
-    put16(query.type());
-    put16(query.dnsClass());
+    out.writeU16(query.type());
+    out.writeU16(query.dnsClass());
   }
 
   /** Writes the OPT record after the other additional records, if the query used EDNS. */
   private void writeOpt(DnsQuery query, int payloadSize, int extendedRcode, int additionalCount) {
     if (query.edns().isPresent()) {
-      out.write(0);
-      put16(DnsRecordData.OPT);
-      put16(payloadSize);
-      put16(extendedRcode << 8);
-      put16(query.edns().get().dnssecOk() ? DNSSEC_OK : 0);
-      put16(0);
-      out.set16(10, additionalCount + 1);
+      int flags = query.edns().get().dnssecOk() ? ExtendedFlags.DO : 0;
+      out.writeByteArray(
+          new OPTRecord(payloadSize, extendedRcode, 0, flags).toWire(Section.ADDITIONAL));
+      out.writeU16At(additionalCount + 1, 10);
     }
   }
 
@@ -128,10 +121,10 @@ final class DnsMessageWriter {
   private int writeRecords(List<DnsRecord> records, int maxBytes) {
     int written = 0;
     for (DnsRecord record : records) {
-      int start = out.size();
+      int start = out.current();
       writeRecord(record);
-      if (out.size() > maxBytes) {
-        out.truncate(start);
+      if (out.current() > maxBytes) {
+        out.jump(start);
         break;
       }
       written++;
@@ -141,38 +134,38 @@ final class DnsMessageWriter {
 
   private void writeRecord(DnsRecord record) {
     writeName(record.name());
-    put16(record.data().type());
-    put16(DnsQuery.IN);
-    put32(record.ttlSeconds());
-    int length = out.size();
-    put16(0);
+    out.writeU16(record.data().type());
+    out.writeU16(DnsQuery.IN);
+    out.writeU32(record.ttlSeconds());
+    int length = out.current();
+    out.writeU16(0);
     writeData(record.data());
-    out.set16(length, out.size() - length - 2);
+    out.writeU16At(out.current() - length - 2, length);
   }
 
   private void writeData(DnsRecordData data) {
     switch (data) {
-      case Address address -> out.writeBytes(address.address().getAddress());
+      case Address address -> out.writeByteArray(address.address().getAddress());
       case Cname alias -> writeName(alias.target());
       case Ptr pointer -> writeName(pointer.target());
       case NameServer server -> writeName(server.target());
       case Text text -> writeLabel(text.text());
       case Srv location -> {
-        put16(location.priority());
-        put16(location.weight());
-        put16(location.port());
+        out.writeU16(location.priority());
+        out.writeU16(location.weight());
+        out.writeU16(location.port());
         // Not compressed: RFC 2782.
         location.target().labels().forEach(this::writeLabel);
-        out.write(0);
+        out.writeU8(0);
       }
       case Soa authority -> {
         writeName(authority.server());
         writeName(authority.mailbox());
-        put32(1);
-        put32(REFRESH_SECONDS);
-        put32(REFRESH_SECONDS / 4);
-        put32(EXPIRE_SECONDS);
-        put32(authority.negativeTtlSeconds());
+        out.writeU32(1);
+        out.writeU32(REFRESH_SECONDS);
+        out.writeU32(REFRESH_SECONDS / 4);
+        out.writeU32(EXPIRE_SECONDS);
+        out.writeU32(authority.negativeTtlSeconds());
       }
     }
   }
@@ -184,29 +177,18 @@ final class DnsMessageWriter {
       List<String> rest = labels.subList(i, labels.size());
       Integer earlier = names.get(rest);
       if (earlier != null) {
-        put16(POINTER | earlier);
+        out.writeU16(POINTER | earlier);
         return;
       }
-      if (out.size() < POINTER_LIMIT) {
-        names.put(rest, out.size());
+      if (out.current() < POINTER_LIMIT) {
+        names.put(rest, out.current());
       }
       writeLabel(labels.get(i));
     }
-    out.write(0);
+    out.writeU8(0);
   }
 
   private void writeLabel(String text) {
-    out.write(text.length());
-    out.writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  private void put16(int value) {
-    out.write(value >> 8);
-    out.write(value);
-  }
-
-  private void put32(int value) {
-    put16(value >>> 16);
-    put16(value);
+    out.writeCountedString(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 }

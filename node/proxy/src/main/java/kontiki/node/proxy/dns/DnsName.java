@@ -1,16 +1,18 @@
 package kontiki.node.proxy.dns;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.xbill.DNS.Name;
 
 /** A domain name within DNS length limits, as labels from leaf to root, one character per byte. */
 public record DnsName(List<String> labels) {
 
   static final DnsName ROOT = new DnsName(List.of());
 
-  static final int MAX_LABEL_BYTES = 63;
-  static final int MAX_NAME_BYTES = 255;
+  private static final int MAX_LABEL_BYTES = 63;
+  private static final int MAX_NAME_BYTES = 255;
 
   public DnsName {
     labels = List.copyOf(labels);
@@ -30,6 +32,16 @@ public record DnsName(List<String> labels) {
   public static DnsName of(String text) {
     String relative = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     return relative.isEmpty() ? ROOT : new DnsName(List.of(relative.split("\\.", -1)));
+  }
+
+  /** Converts an absolute name, keeping its letter case. */
+  static DnsName from(Name name) {
+    String[] labels = new String[name.labels() - 1];
+    for (int i = 0; i < labels.length; i++) {
+      byte[] counted = name.getLabel(i);
+      labels[i] = new String(counted, 1, counted.length - 1, StandardCharsets.ISO_8859_1);
+    }
+    return new DnsName(List.of(labels));
   }
 
   /** Returns this name with the given labels prepended. */

@@ -1,6 +1,10 @@
 package kontiki.node.proxy.dns;
 
 import java.util.Optional;
+import org.xbill.DNS.DNSInput;
+import org.xbill.DNS.ExtendedFlags;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.WireParseException;
 
 /**
  * A parsed DNS query.
@@ -34,52 +38,38 @@ record DnsQuery(int id, int flags, DnsName name, int type, int dnsClass, Optiona
     return flags >> 11 & 0xf;
   }
 
-  /** Parses a message with exactly one question. */
-  static DnsQuery read(byte[] message) throws MalformedDnsMessageException {
-    DnsMessageReader reader = new DnsMessageReader(message);
-    int id = reader.readUint16();
-    int flags = reader.readUint16();
-    if (reader.readUint16() != 1) {
-      throw new MalformedDnsMessageException("expected exactly one question");
+  /**
+   * Parses a message with exactly one question. dnsjava's {@code Message} would also parse the data
+   * of each record, and so reject a query for an EDNS option that the server does not use.
+   */
+  static DnsQuery read(byte[] message) throws WireParseException {
+    DNSInput in = new DNSInput(message);
+    int id = in.readU16();
+    int flags = in.readU16();
+    if (in.readU16() != 1) {
+      throw new WireParseException("expected exactly one question");
     }
-    int skippedRecords = reader.readUint16() + reader.readUint16();
-    int additional = reader.readUint16();
-    DnsName name = reader.readName();
-    int type = reader.readUint16();
-    int dnsClass = reader.readUint16();
-    for (int i = 0; i < skippedRecords; i++) {
-      skipRecord(reader);
-    }
+    int firstAdditional = in.readU16() + in.readU16();
+    int records = firstAdditional + in.readU16();
+    DnsName name = DnsName.from(new Name(in));
+    int type = in.readU16();
+    int dnsClass = in.readU16();
     Optional<Edns> edns = Optional.empty();
-    for (int i = 0; i < additional; i++) {
-      Optional<Edns> found = edns(reader);
-      if (found.isPresent() && edns.isPresent()) {
-        throw new MalformedDnsMessageException("more than one OPT record");
+    for (int i = 0; i < records; i++) {
+      Name owner = new Name(in);
+      boolean isOpt = in.readU16() == DnsRecordData.OPT && i >= firstAdditional;
+      int payloadSize = in.readU16();
+      long ttl = in.readU32();
+      var _ = in.readByteArray(in.readU16());
+      if (isOpt) {
+        if (edns.isPresent() || !owner.equals(Name.root)) {
+          throw new WireParseException("expected one OPT record, whose name is the root");
+        }
+        boolean dnssecOk = (ttl & ExtendedFlags.DO) != 0;
+        edns = Optional.of(new Edns(payloadSize, (int) (ttl >> 16 & 0xff), dnssecOk));
       }
-      edns = edns.or(() -> found);
     }
     return new DnsQuery(id, flags, name, type, dnsClass, edns);
-  }
-
-  private static void skipRecord(DnsMessageReader reader) throws MalformedDnsMessageException {
-    reader.readName();
-    reader.skip(8);
-    reader.skip(reader.readUint16());
-  }
-
-  private static Optional<Edns> edns(DnsMessageReader reader) throws MalformedDnsMessageException {
-    DnsName owner = reader.readName();
-    int type = reader.readUint16();
-    int size = reader.readUint16();
-    long flags = reader.readUint32();
-    reader.skip(reader.readUint16());
-    if (type != DnsRecordData.OPT) {
-      return Optional.empty();
-    }
-    if (!owner.labels().isEmpty()) {
-      throw new MalformedDnsMessageException("the name of an OPT record must be the root");
-    }
-    return Optional.of(new Edns(size, (int) (flags >> 16 & 0xff), (flags & 0x8000) != 0));
   }
 
   /** Returns the maximum size of a UDP response to this client. */

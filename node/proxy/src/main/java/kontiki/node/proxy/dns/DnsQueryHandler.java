@@ -11,6 +11,7 @@ import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.proxy.dns.DnsResponse.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.WireParseException;
 
 /**
  * Turns an encoded DNS query into an encoded response, for any input. Thread-safe. Only external
@@ -108,7 +109,7 @@ final class DnsQueryHandler {
       return transport == DnsTransport.UDP
           ? handleCached(message)
           : handle(DnsQuery.read(message), transport);
-    } catch (MalformedDnsMessageException malformed) {
+    } catch (WireParseException malformed) {
       return new Outcome.Immediate(DnsMessageWriter.headerOnly(id, flags, Code.FORMERR));
     } catch (RuntimeException failure) {
       return new Outcome.Immediate(serverFailure(id, flags, failure));
@@ -116,7 +117,7 @@ final class DnsQueryHandler {
   }
 
   /** Pods repeat the same few queries, so most responses are copied from the cache. */
-  private Outcome handleCached(byte[] message) throws MalformedDnsMessageException {
+  private Outcome handleCached(byte[] message) throws WireParseException {
     DnsResponseCache cache = responseCache;
     if (cache.zone() != zone.get() || cache.forwarders() != forwarders.get()) {
       cache = new DnsResponseCache(zone.get(), forwarders.get());

@@ -11,6 +11,7 @@ import java.util.SequencedMap;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.WireParseException;
 
 /**
  * Remembers the last names whose address each client could not look up, in at most 2 MiB.
@@ -47,7 +48,7 @@ final class FailedLookups {
     DnsQuery query;
     try {
       query = DnsQuery.read(response);
-    } catch (MalformedDnsMessageException withoutQuestion) {
+    } catch (WireParseException withoutQuestion) {
       return;
     }
     List<String> labels = query.name().toLowerCase().labels();

@@ -147,7 +147,7 @@ final class UpstreamDnsResolver {
         response = forward(query, DnsTransport.TCP, all);
       }
       return response.isPresent() ? response.get().records() : List.of();
-    } catch (MalformedDnsMessageException e) {
+    } catch (IOException malformed) {
       return List.of();
     }
   }
@@ -194,7 +194,7 @@ final class UpstreamDnsResolver {
             return Optional.of(response);
           }
           errorResponse = Optional.of(response);
-        } catch (IOException | MalformedDnsMessageException e) {
+        } catch (IOException e) {
           // Try the next server. The client gets an error if all of them fail.
           preferred = null;
           failures.merge(
@@ -243,8 +243,7 @@ final class UpstreamDnsResolver {
 
   /** Uses a new socket for each query, so that an attacker must also guess the source port. */
   private static UpstreamDnsResponse exchangeUdp(
-      InetSocketAddress server, byte[] sent, int timeoutMillis)
-      throws IOException, MalformedDnsMessageException {
+      InetSocketAddress server, byte[] sent, int timeoutMillis) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(server);
       socket.setSoTimeout(timeoutMillis);
@@ -257,8 +256,7 @@ final class UpstreamDnsResolver {
   }
 
   private static UpstreamDnsResponse exchangeTcp(
-      InetSocketAddress server, byte[] sent, int timeoutMillis)
-      throws IOException, MalformedDnsMessageException {
+      InetSocketAddress server, byte[] sent, int timeoutMillis) throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(server, timeoutMillis);
       socket.setSoTimeout(timeoutMillis);

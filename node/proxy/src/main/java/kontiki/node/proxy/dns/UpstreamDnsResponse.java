@@ -1,13 +1,20 @@
 package kontiki.node.proxy.dns;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.proxy.dns.DnsRecordData.Address;
 import kontiki.node.proxy.dns.DnsRecordData.Cname;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DNSInput;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.WireParseException;
 
 /**
  * A response from an upstream server, checked to match the query and otherwise kept unchanged.
@@ -17,40 +24,34 @@ import kontiki.node.proxy.dns.DnsRecordData.Cname;
  */
 record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlSeconds) {
 
-  private static final int MAX_TTL_SECONDS = Integer.MAX_VALUE;
-
   /** Parses the response to the query {@code sent}. */
-  static UpstreamDnsResponse read(byte[] message, byte[] sent) throws MalformedDnsMessageException {
-    DnsMessageReader reader = new DnsMessageReader(message);
-    int id = reader.readUint16();
-    int flags = reader.readUint16();
-    int questions = reader.readUint16();
-    int recordCount = reader.readUint16() + reader.readUint16();
-    int additional = reader.readUint16();
-    DnsMessageReader queryReader = new DnsMessageReader(sent);
-    int queryId = queryReader.readUint16();
-    queryReader.skip(DnsQuery.HEADER_BYTES - 2);
+  static UpstreamDnsResponse read(byte[] message, byte[] sent) throws WireParseException {
+    DNSInput in = new DNSInput(message);
+    DNSInput query = new DNSInput(sent);
+    boolean isResponse = in.readU16() == query.readU16() && (in.readU16() & DnsQuery.RESPONSE) != 0;
+    int questions = in.readU16();
+    int records = in.readU16() + in.readU16() + in.readU16();
+    query.jump(DnsQuery.HEADER_BYTES);
     boolean matches =
-        id == queryId
-            && (flags & DnsQuery.RESPONSE) != 0
+        isResponse
             && questions == 1
-            && reader.readName().toLowerCase().equals(queryReader.readName().toLowerCase())
-            && reader.position() == queryReader.position()
-            && reader.readUint32() == queryReader.readUint32();
+            && new Name(in).equals(new Name(query))
+            && in.current() == query.current()
+            && in.readU32() == query.readU32();
     if (!matches) {
-      throw new MalformedDnsMessageException("the response does not match the query");
+      throw new WireParseException("the response does not match the query");
     }
     List<Integer> ttlOffsets = new ArrayList<>();
-    long minTtlSeconds = MAX_TTL_SECONDS;
-    for (int i = 0; i < recordCount + additional; i++) {
-      reader.readName();
-      int type = reader.readUint16();
-      reader.skip(2);
-      int position = reader.position();
-      long ttl = reader.readUint32();
-      reader.skip(reader.readUint16());
+    long minTtlSeconds = Integer.MAX_VALUE;
+    for (int i = 0; i < records; i++) {
+      var _ = new Name(in);
+      int type = in.readU16();
+      var _ = in.readU16();
+      int offset = in.current();
+      long ttl = in.readU32();
+      var _ = in.readByteArray(in.readU16());
       if (type != DnsRecordData.OPT) {
-        ttlOffsets.add(position);
+        ttlOffsets.add(offset);
         minTtlSeconds = Math.min(minTtlSeconds, ttl);
       }
     }
@@ -83,37 +84,20 @@ record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlS
   }
 
   /** Returns the A, AAAA and CNAME records of the answer section. */
-  List<DnsRecord> records() throws MalformedDnsMessageException {
-    DnsMessageReader reader = new DnsMessageReader(message);
-    reader.skip(6);
-    int answers = reader.readUint16();
-    reader.skip(4);
-    reader.readName();
-    reader.skip(4);
+  List<DnsRecord> records() throws IOException {
     List<DnsRecord> records = new ArrayList<>();
-    for (int i = 0; i < answers; i++) {
-      DnsName owner = reader.readName();
-      int type = reader.readUint16();
-      reader.skip(2);
-      int ttl = (int) Math.min(reader.readUint32(), MAX_TTL_SECONDS);
-      int length = reader.readUint16();
-      if (type == DnsRecordData.CNAME) {
-        records.add(new DnsRecord(owner, ttl, new Cname(reader.readName())));
-      } else if (type == DnsRecordData.A || type == DnsRecordData.AAAA) {
-        records.add(new DnsRecord(owner, ttl, address(reader.readBytes(length))));
-      } else {
-        reader.skip(length);
+    for (var record : new Message(message).getSection(Section.ANSWER)) {
+      DnsRecordData data =
+          switch (record) {
+            case ARecord address -> new Address(address.getAddress());
+            case AAAARecord address -> new Address(address.getAddress());
+            case CNAMERecord alias -> new Cname(DnsName.from(alias.getTarget()));
+            default -> null;
+          };
+      if (data != null) {
+        records.add(new DnsRecord(DnsName.from(record.getName()), (int) record.getTTL(), data));
       }
     }
     return records;
-  }
-
-  private static DnsRecordData address(byte[] octets) throws MalformedDnsMessageException {
-    try {
-      return new Address(InetAddress.getByAddress(octets));
-    } catch (UnknownHostException e) {
-      throw new MalformedDnsMessageException(
-          "invalid address length of " + octets.length + " bytes");
-    }
   }
 }

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.xbill.DNS.WireParseException;
 
 /** What pods, upstream servers and ConfigMaps send gives a value or the documented exception. */
 class DnsFuzzTest {
@@ -42,7 +44,7 @@ class DnsFuzzTest {
       DnsQuery query = DnsQuery.read(input);
       assertThat(query.maxUdpBytes()).isBetween(512, DnsQuery.MAX_UDP_BYTES);
       assertThat(query.name().toLowerCase().labels()).hasSameSizeAs(query.name().labels());
-    } catch (MalformedDnsMessageException rejected) {
+    } catch (WireParseException rejected) {
       assertThat(rejected.getMessage()).isNotBlank();
     }
   }
@@ -55,7 +57,7 @@ class DnsFuzzTest {
       assertThat(response.encodeFor(DnsQuery.read(QUERY), 5)).hasSameSizeAs(input);
       assertThat(response.minTtlSeconds()).isNotNegative();
       assertThat(response.records()).allMatch(record -> record.ttlSeconds() >= 0);
-    } catch (MalformedDnsMessageException rejected) {
+    } catch (IOException rejected) {
       assertThat(rejected.getMessage()).isNotBlank();
     }
   }

@@ -65,6 +65,20 @@ class DnsServerTest {
   }
 
   @Test
+  void otherNamesDoNotTakeOnQueryCase() throws IOException {
+    assertThat(server.dig("+short SRV _http._tcp.web.default.svc.CLUSTER.local"))
+        .isEqualTo("0 100 80 web.default.svc.cluster.local.\n");
+    assertThat(server.dig("+short NS CLUSTER.local")).isEqualTo("ns.dns.cluster.local.\n");
+  }
+
+  @Test
+  void ignoresUnknownEdnsOptions() throws IOException {
+    // Option 8 is the client's subnet, here with an address family that does not exist.
+    assertThat(server.dig("+short +ednsopt=8:00090000 web.default.svc.cluster.local"))
+        .isEqualTo("10.96.0.80\n");
+  }
+
+  @Test
   void negativeResponseHasTtl() throws IOException {
     String none = server.dig("none.default.svc.cluster.local");
     assertThat(none).contains("status: NXDOMAIN", "flags: qr aa rd ra", "AUTHORITY: 1");

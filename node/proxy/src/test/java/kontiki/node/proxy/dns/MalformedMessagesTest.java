@@ -3,6 +3,7 @@ package kontiki.node.proxy.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import kontiki.node.proxy.dns.DnsQuery.Edns;
 import org.junit.jupiter.api.Test;
+import org.xbill.DNS.WireParseException;
 
 /** Checks that arbitrary input gets either a matching response or none. */
 class MalformedMessagesTest {
@@ -76,7 +78,7 @@ class MalformedMessagesTest {
         reply.records();
         assertThat(reply.encodeFor(DnsQuery.read(sent), 3)).startsWith(sent[0], sent[1]);
         read++;
-      } catch (MalformedDnsMessageException refused) {
+      } catch (IOException refused) {
         // This is the only exception allowed.
       }
     }
@@ -89,8 +91,7 @@ class MalformedMessagesTest {
     message[5] = 1;
     message[12] = (byte) 0xc0;
     message[13] = 12;
-    assertThatThrownBy(() -> DnsQuery.read(message))
-        .isInstanceOf(MalformedDnsMessageException.class);
+    assertThatThrownBy(() -> DnsQuery.read(message)).isInstanceOf(WireParseException.class);
     assertThat(HANDLER.respond(message, DnsTransport.UDP).orElseThrow()[3] & 0xf).isEqualTo(1);
   }
 
