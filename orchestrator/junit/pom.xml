@@ -55,6 +55,7 @@
                 <relocation><pattern>io.fabric8.</pattern><shadedPattern>kontiki.shaded.io.fabric8.</shadedPattern></relocation>
                 <relocation><pattern>io.grpc.</pattern><shadedPattern>kontiki.shaded.io.grpc.</shadedPattern></relocation>
                 <relocation><pattern>io.netty.</pattern><shadedPattern>kontiki.shaded.io.netty.</shadedPattern></relocation>
+                <relocation><pattern>io.opentelemetry.proto.</pattern><shadedPattern>kontiki.shaded.io.opentelemetry.proto.</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark.</pattern><shadedPattern>kontiki.shaded.io.perfmark.</shadedPattern></relocation>
                 <relocation><pattern>io.prometheus.</pattern><shadedPattern>kontiki.shaded.io.prometheus.</shadedPattern></relocation>
                 <relocation><pattern>org.HdrHistogram.</pattern><shadedPattern>kontiki.shaded.org.HdrHistogram.</shadedPattern></relocation>

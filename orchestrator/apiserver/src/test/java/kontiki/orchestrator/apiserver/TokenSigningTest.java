@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver;
 
-import static kontiki.orchestrator.apiserver.outbound.UntypedGrpcClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -14,11 +14,20 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
-import kontiki.base.net.ProtoMessage;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.apiserver.signing.pb.ExternalJWTSignerGrpc;
+import kontiki.orchestrator.apiserver.signing.pb.FetchKeysRequest;
+import kontiki.orchestrator.apiserver.signing.pb.FetchKeysResponse;
+import kontiki.orchestrator.apiserver.signing.pb.Key;
+import kontiki.orchestrator.apiserver.signing.pb.MetadataRequest;
+import kontiki.orchestrator.apiserver.signing.pb.MetadataResponse;
+import kontiki.orchestrator.apiserver.signing.pb.SignJWTRequest;
+import kontiki.orchestrator.apiserver.signing.pb.SignJWTResponse;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,28 +55,7 @@ class TokenSigningTest {
     listed = signing;
     unpublished = newKey("unpublished");
     Path socket = directory.resolve("signer.sock");
-    signer =
-        new TestGrpcServer(
-            socket,
-            "v1.ExternalJWTSigner",
-            Map.of(
-                "Metadata", _ -> new ProtoMessage().add(1, 7_200),
-                "FetchKeys",
-                    _ ->
-                        new ProtoMessage()
-                            .add(1, key(listed))
-                            .add(1, key(unpublished).add(3, 1))
-                            .add(3, 3_600),
-                "Sign",
-                    request -> {
-                      JWSObject token =
-                          sign(
-                              signing,
-                              new Payload(new Base64URL(bytes(request, 1).toStringUtf8())));
-                      return new ProtoMessage()
-                          .add(1, token.getHeader().toBase64URL().toString())
-                          .add(2, token.getSignature().toString());
-                    }));
+    signer = new TestGrpcServer(socket, new Signer().bindService());
     server =
         TestApiServer.withFlags(
             directory,
@@ -93,8 +81,52 @@ class TokenSigningTest {
     return new ECKeyGenerator(Curve.P_384).keyID(id).generate();
   }
 
-  private static ProtoMessage key(ECKey key) throws JOSEException {
-    return new ProtoMessage().add(1, key.getKeyID()).add(2, key.toPublicKey().getEncoded());
+  private final class Signer extends ExternalJWTSignerGrpc.ExternalJWTSignerImplBase {
+    @Override
+    public void metadata(MetadataRequest request, StreamObserver<MetadataResponse> out) {
+      respond(out, () -> MetadataResponse.newBuilder().setMaxTokenExpirationSeconds(7_200).build());
+    }
+
+    @Override
+    public void fetchKeys(FetchKeysRequest request, StreamObserver<FetchKeysResponse> out) {
+      respond(
+          out,
+          () ->
+              FetchKeysResponse.newBuilder()
+                  .addKeys(key(listed))
+                  .addKeys(key(unpublished).setExcludeFromOidcDiscovery(true))
+                  .setRefreshHintSeconds(3_600)
+                  .build());
+    }
+
+    @Override
+    public void sign(SignJWTRequest request, StreamObserver<SignJWTResponse> out) {
+      respond(
+          out,
+          () -> {
+            JWSObject token =
+                TokenSigningTest.sign(signing, new Payload(new Base64URL(request.getClaims())));
+            return SignJWTResponse.newBuilder()
+                .setHeader(token.getHeader().toBase64URL().toString())
+                .setSignature(token.getSignature().toString())
+                .build();
+          });
+    }
+  }
+
+  private static <T> void respond(StreamObserver<T> out, Callable<T> response) {
+    try {
+      out.onNext(response.call());
+      out.onCompleted();
+    } catch (Exception e) {
+      out.onError(e);
+    }
+  }
+
+  private static Key.Builder key(ECKey key) throws JOSEException {
+    return Key.newBuilder()
+        .setKeyId(key.getKeyID())
+        .setKey(ByteString.copyFrom(key.toPublicKey().getEncoded()));
   }
 
   private static JWSObject sign(ECKey key, Payload claims) throws JOSEException {

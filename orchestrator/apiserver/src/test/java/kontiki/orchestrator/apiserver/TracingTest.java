@@ -1,20 +1,19 @@
 package kontiki.orchestrator.apiserver;
 
-import static kontiki.orchestrator.apiserver.outbound.UntypedGrpcClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
-import java.io.IOException;
+import io.grpc.stub.StreamObserver;
+import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
+import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceResponse;
+import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
+import io.opentelemetry.proto.trace.v1.Span;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import kontiki.base.net.ProtoMessage;
-import kontiki.base.tracing.Tracer;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,13 +24,16 @@ class TracingTest {
   private static final String PARENT = "b7ad6b7169203331";
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
 
-  private final BlockingQueue<ByteString> spans = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Span> spans = new LinkedBlockingQueue<>();
 
-  private ProtoMessage export(UnknownFieldSet request) throws IOException {
-    UnknownFieldSet resource = UnknownFieldSet.parseFrom(bytes(request, 1));
-    spans.addAll(
-        UnknownFieldSet.parseFrom(bytes(resource, 2)).getField(2).getLengthDelimitedList());
-    return new ProtoMessage();
+  private final class Collector extends TraceServiceGrpc.TraceServiceImplBase {
+    @Override
+    public void export(
+        ExportTraceServiceRequest batch, StreamObserver<ExportTraceServiceResponse> out) {
+      spans.addAll(batch.getResourceSpans(0).getScopeSpans(0).getSpansList());
+      out.onNext(ExportTraceServiceResponse.getDefaultInstance());
+      out.onCompleted();
+    }
   }
 
   @Test
@@ -44,7 +46,7 @@ class TracingTest {
                 + socket);
     Path tokens = Files.writeString(directory.resolve("tokens.csv"), "t0ken,tenant,1\n");
     String header = "00-" + TRACE + "-" + PARENT + "-01";
-    try (var _ = new TestGrpcServer(socket, Tracer.SERVICE, Map.of("Export", this::export));
+    try (var _ = new TestGrpcServer(socket, new Collector().bindService());
         TestApiServer server =
             TestApiServer.withFlags(
                 directory,
@@ -58,14 +60,13 @@ class TracingTest {
       admin.withHeader("traceparent", "00-malformed").get("/api").ok();
       admin.withHeader("traceparent", header).post(MAPS, "{'metadata':{'name':'m'}}").ok();
 
-      UnknownFieldSet write = UnknownFieldSet.parseFrom(spans.poll(60, TimeUnit.SECONDS));
-      UnknownFieldSet request = UnknownFieldSet.parseFrom(spans.poll(60, TimeUnit.SECONDS));
-      assertThat(bytes(request, 5).toStringUtf8())
-          .isEqualTo("POST /api/v1/namespaces/{:namespace}/configmaps");
-      assertThat(bytes(request, 1)).isEqualTo(ByteString.fromHex(TRACE));
-      assertThat(bytes(request, 4)).isEqualTo(ByteString.fromHex(PARENT));
-      assertThat(bytes(write, 4)).isEqualTo(bytes(request, 2));
-      assertThat(Instant.ofEpochSecond(0, request.getField(8).getFixed64List().getFirst()))
+      Span write = spans.poll(60, TimeUnit.SECONDS);
+      Span request = spans.poll(60, TimeUnit.SECONDS);
+      assertThat(request.getName()).isEqualTo("POST /api/v1/namespaces/{:namespace}/configmaps");
+      assertThat(request.getTraceId()).isEqualTo(ByteString.fromHex(TRACE));
+      assertThat(request.getParentSpanId()).isEqualTo(ByteString.fromHex(PARENT));
+      assertThat(write.getParentSpanId()).isEqualTo(request.getSpanId());
+      assertThat(Instant.ofEpochSecond(0, request.getEndTimeUnixNano()))
           .isBetween(Instant.now().minusSeconds(600), Instant.now());
     }
   }

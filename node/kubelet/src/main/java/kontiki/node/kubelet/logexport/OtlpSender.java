@@ -1,8 +1,14 @@
 package kontiki.node.kubelet.logexport;
 
-import com.google.protobuf.ByteString;
+import static kontiki.base.tracing.OtlpValues.attribute;
+
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
+import io.opentelemetry.proto.logs.v1.LogRecord;
+import io.opentelemetry.proto.logs.v1.ResourceLogs;
+import io.opentelemetry.proto.logs.v1.ScopeLogs;
+import io.opentelemetry.proto.resource.v1.Resource;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -12,35 +18,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import kontiki.base.net.ProtoMessage;
+import kontiki.base.tracing.OtlpValues;
 import kontiki.node.kubelet.logexport.Batch.Outcome;
 
 /**
  * Sends lines by OTLP/HTTP in protobuf, with the attributes of OpenTelemetry's semantic
- * conventions. The few messages are encoded here, which keeps the generated classes out of the
- * executable; a test decodes them with those classes.
+ * conventions.
  */
 final class OtlpSender extends Sender {
   private static final String CONTENT_TYPE = "application/x-protobuf";
   private static final int BAD_REQUEST = 400;
   private static final int INTERNAL_ERROR = 500;
-
-  // Field numbers, named MESSAGE_FIELD.
-  private static final int REQUEST_RESOURCE_LOGS = 1;
-  private static final int RESOURCE_LOGS_RESOURCE = 1;
-  private static final int RESOURCE_LOGS_SCOPE_LOGS = 2;
-  private static final int RESOURCE_ATTRIBUTES = 1;
-  private static final int SCOPE_LOGS_RECORDS = 2;
-  private static final int RECORD_TIME = 1;
-  private static final int RECORD_BODY = 5;
-  private static final int RECORD_ATTRIBUTES = 6;
-  private static final int RECORD_OBSERVED_TIME = 11;
-  private static final int ATTRIBUTE_KEY = 1;
-  private static final int ATTRIBUTE_VALUE = 2;
-  private static final int VALUE_STRING = 1;
-  private static final int VALUE_INT = 3;
-  private static final int RESPONSE_PARTIAL_SUCCESS = 1;
-  private static final int PARTIAL_SUCCESS_REJECTED = 1;
 
   private final ReceiverClient receiver;
   private final String node;
@@ -90,14 +78,9 @@ final class OtlpSender extends Sender {
       throw receiver.failure(response);
     }
     try {
-      UnknownFieldSet fields = UnknownFieldSet.parseFrom(response.body());
-      ByteString partialSuccess =
-          ByteString.copyFrom(fields.getField(RESPONSE_PARTIAL_SUCCESS).getLengthDelimitedList());
-      List<Long> counts =
-          UnknownFieldSet.parseFrom(partialSuccess)
-              .getField(PARTIAL_SUCCESS_REJECTED)
-              .getVarintList();
-      return counts.isEmpty() ? 0 : counts.getLast();
+      return ExportLogsServiceResponse.parseFrom(response.body())
+          .getPartialSuccess()
+          .getRejectedLogRecords();
     } catch (InvalidProtocolBufferException malformed) {
       throw receiver.failure(response);
     }
@@ -110,21 +93,25 @@ final class OtlpSender extends Sender {
     for (int end = 1; end <= lines.size(); end++) {
       if (end == lines.size() || !lines.get(end).origin().equals(lines.get(start).origin())) {
         List<ExportLine> run = lines.subList(start, end);
-        body.write(new ProtoMessage().add(REQUEST_RESOURCE_LOGS, resourceLogs(run, now)).toBytes());
+        // Concatenated messages are read as one, so only one run is in memory at a time.
+        ExportLogsServiceRequest.newBuilder()
+            .addResourceLogs(resourceLogs(run, now))
+            .build()
+            .writeTo(body);
         start = end;
       }
     }
   }
 
-  private ProtoMessage resourceLogs(List<ExportLine> lines, long now) {
-    ProtoMessage scope = new ProtoMessage();
-    lines.forEach(line -> scope.add(SCOPE_LOGS_RECORDS, logRecord(line, now)));
-    return new ProtoMessage()
-        .add(RESOURCE_LOGS_RESOURCE, resource(lines.getFirst().origin()))
-        .add(RESOURCE_LOGS_SCOPE_LOGS, scope);
+  private ResourceLogs.Builder resourceLogs(List<ExportLine> lines, long now) {
+    ScopeLogs.Builder scope = ScopeLogs.newBuilder();
+    lines.forEach(line -> scope.addLogRecords(logRecord(line, now)));
+    return ResourceLogs.newBuilder()
+        .setResource(resource(lines.getFirst().origin()))
+        .addScopeLogs(scope);
   }
 
-  private ProtoMessage resource(LogOrigin origin) {
+  private Resource.Builder resource(LogOrigin origin) {
     Map<String, String> attributes = new TreeMap<>();
     attributes.put("k8s.namespace.name", origin.namespace());
     attributes.put("k8s.pod.name", origin.pod());
@@ -140,32 +127,20 @@ final class OtlpSender extends Sender {
             .getOrDefault(
                 "app.kubernetes.io/name", kind.isPresent() ? origin.ownerName() : origin.pod()));
     origin.labels().forEach((key, value) -> attributes.put("k8s.pod.label." + key, value));
-    ProtoMessage resource = new ProtoMessage();
-    attributes.forEach(
-        (key, value) -> resource.add(RESOURCE_ATTRIBUTES, attribute(key, text(value))));
-    ProtoMessage restarts = new ProtoMessage().add(VALUE_INT, origin.restartCount());
-    return resource.add(RESOURCE_ATTRIBUTES, attribute("k8s.container.restart_count", restarts));
+    Resource.Builder resource = Resource.newBuilder();
+    attributes.forEach((key, value) -> resource.addAttributes(attribute(key, value)));
+    return resource.addAttributes(attribute("k8s.container.restart_count", origin.restartCount()));
   }
 
-  private static ProtoMessage logRecord(ExportLine line, long now) {
-    ProtoMessage record =
-        new ProtoMessage()
-            .addFixed64(RECORD_TIME, nanos(line.time()))
-            .add(RECORD_BODY, text(line.message()))
-            .add(RECORD_ATTRIBUTES, attribute("log.iostream", text(line.stream())))
-            .add(RECORD_ATTRIBUTES, attribute("log.record.uid", text(line.id())));
-    if (line.partial()) {
-      record.add(RECORD_ATTRIBUTES, attribute("logtag", text("P")));
-    }
-    return record.addFixed64(RECORD_OBSERVED_TIME, now);
-  }
-
-  private static ProtoMessage text(String text) {
-    return new ProtoMessage().add(VALUE_STRING, text);
-  }
-
-  private static ProtoMessage attribute(String key, ProtoMessage value) {
-    return new ProtoMessage().add(ATTRIBUTE_KEY, key).add(ATTRIBUTE_VALUE, value);
+  private static LogRecord.Builder logRecord(ExportLine line, long now) {
+    LogRecord.Builder record =
+        LogRecord.newBuilder()
+            .setTimeUnixNano(nanos(line.time()))
+            .setObservedTimeUnixNano(now)
+            .setBody(OtlpValues.text(line.message()))
+            .addAttributes(attribute("log.iostream", line.stream()))
+            .addAttributes(attribute("log.record.uid", line.id()));
+    return line.partial() ? record.addAttributes(attribute("logtag", "P")) : record;
   }
 
   private static long nanos(Instant time) {

@@ -1,14 +1,10 @@
 package kontiki.node.kubelet.stats;
 
-import com.google.protobuf.Empty;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ClientCalls;
-import java.io.IOException;
+import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
+import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -73,23 +69,14 @@ public final class KubeletTracer implements AutoCloseable {
     }
   }
 
-  private void export(byte[] batch) {
-    // A message without fields keeps the encoded ones as unknown fields.
-    var marshaller = ProtoUtils.marshaller(Empty.getDefaultInstance());
-    var method =
-        MethodDescriptor.newBuilder(marshaller, marshaller)
-            .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName(Tracer.SERVICE + "/Export")
-            .build();
+  private void export(ExportTraceServiceRequest batch) {
     try {
       var _ =
-          ClientCalls.blockingUnaryCall(
-              channel.orElseThrow(),
-              method,
-              CallOptions.DEFAULT.withDeadlineAfter(EXPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS),
-              Empty.parseFrom(batch));
+          TraceServiceGrpc.newBlockingStub(channel.orElseThrow())
+              .withDeadlineAfter(EXPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .export(batch);
       failing = false;
-    } catch (IOException | StatusRuntimeException failure) {
+    } catch (StatusRuntimeException failure) {
       if (!failing) {
         LOG.warn("event=spans-dropped error=check tracing.endpoint: {}", failure.getMessage());
       }

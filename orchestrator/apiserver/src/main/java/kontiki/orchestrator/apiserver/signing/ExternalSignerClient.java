@@ -1,12 +1,10 @@
 package kontiki.orchestrator.apiserver.signing;
 
-import static kontiki.orchestrator.apiserver.outbound.UntypedGrpcClient.bytes;
-import static kontiki.orchestrator.apiserver.outbound.UntypedGrpcClient.integer;
-
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,8 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.base.net.ProtoMessage;
-import kontiki.orchestrator.apiserver.outbound.UntypedGrpcClient;
+import java.util.function.Function;
+import kontiki.orchestrator.apiserver.signing.pb.ExternalJWTSignerGrpc;
+import kontiki.orchestrator.apiserver.signing.pb.ExternalJWTSignerGrpc.ExternalJWTSignerBlockingStub;
+import kontiki.orchestrator.apiserver.signing.pb.FetchKeysRequest;
+import kontiki.orchestrator.apiserver.signing.pb.Key;
+import kontiki.orchestrator.apiserver.signing.pb.MetadataRequest;
+import kontiki.orchestrator.apiserver.signing.pb.SignJWTRequest;
 import kontiki.pki.transport.GrpcChannels;
 
 /** A client of Kubernetes' gRPC service {@code v1.ExternalJWTSigner}. Thread-safe. */
@@ -29,29 +32,33 @@ final class ExternalSignerClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int KEY_ID_MAX = 1024;
   private static final long EXPIRATION_MIN_SECONDS = 600;
-
-  // Field numbers of the protocol's messages.
-  private static final int SIGN_CLAIMS = 1;
-  private static final int SIGNED_HEADER = 1;
-  private static final int SIGNED_SIGNATURE = 2;
-  private static final int KEYS = 1;
-  private static final int KEYS_REFRESH_HINT = 3;
-  private static final int KEY_ID = 1;
-  private static final int KEY_DER = 2;
-  private static final int KEY_EXCLUDED_FROM_DISCOVERY = 3;
-  private static final int METADATA_MAX_EXPIRATION = 1;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   /** The trusted keys, and when to fetch them again. */
   record KeySet(List<VerificationKey> keys, long refreshSeconds) {}
 
-  private final UntypedGrpcClient grpc;
+  private final ManagedChannel channel;
 
   ExternalSignerClient(Path socket) {
-    this.grpc = new UntypedGrpcClient(GrpcChannels.local(socket), "v1.ExternalJWTSigner", TIMEOUT);
+    this.channel = GrpcChannels.local(socket);
+  }
+
+  private <T> T call(String name, Function<ExternalJWTSignerBlockingStub, T> method)
+      throws IOException {
+    try {
+      return method.apply(
+          ExternalJWTSignerGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(TIMEOUT)
+              .withMaxInboundMessageSize(RESPONSE_BYTES_MAX));
+    } catch (StatusRuntimeException e) {
+      throw new IOException(name + " failed: " + e.getMessage(), e);
+    }
   }
 
   long maxExpirationSeconds() throws IOException {
-    long seconds = integer(grpc.call("Metadata", new byte[0]), METADATA_MAX_EXPIRATION);
+    long seconds =
+        call("Metadata", signer -> signer.metadata(MetadataRequest.getDefaultInstance()))
+            .getMaxTokenExpirationSeconds();
     if (seconds < EXPIRATION_MIN_SECONDS) {
       throw new IOException("its maximum token lifetime is less than 600 seconds: " + seconds);
     }
@@ -59,19 +66,18 @@ final class ExternalSignerClient implements AutoCloseable {
   }
 
   KeySet fetchKeys() throws IOException {
-    UnknownFieldSet response = grpc.call("FetchKeys", new byte[0]);
+    var response =
+        call("FetchKeys", signer -> signer.fetchKeys(FetchKeysRequest.getDefaultInstance()));
     List<VerificationKey> keys = new ArrayList<>();
-    for (ByteString encoded : response.getField(KEYS).getLengthDelimitedList()) {
-      UnknownFieldSet key = UnknownFieldSet.parseFrom(encoded);
-      String id = bytes(key, KEY_ID).toStringUtf8();
+    for (Key key : response.getKeysList()) {
+      String id = key.getKeyId();
       if (id.isEmpty() || id.length() > KEY_ID_MAX) {
         throw new IOException("a key ID is empty or too long");
       }
       keys.add(
-          new VerificationKey(
-              id, publicKey(bytes(key, KEY_DER)), integer(key, KEY_EXCLUDED_FROM_DISCOVERY) == 0));
+          new VerificationKey(id, publicKey(key.getKey()), !key.getExcludeFromOidcDiscovery()));
     }
-    long refreshSeconds = integer(response, KEYS_REFRESH_HINT);
+    long refreshSeconds = response.getRefreshHintSeconds();
     if (keys.isEmpty() || refreshSeconds <= 0) {
       throw new IOException("FetchKeys returned no keys or no refresh hint");
     }
@@ -94,17 +100,11 @@ final class ExternalSignerClient implements AutoCloseable {
   /** Returns a token with a valid header. The caller verifies its signature. */
   JWSObject sign(Payload claims) throws IOException {
     String payload = claims.toBase64URL().toString();
-    UnknownFieldSet response =
-        grpc.call("Sign", new ProtoMessage().add(SIGN_CLAIMS, payload).toBytes());
+    var request = SignJWTRequest.newBuilder().setClaims(payload).build();
+    var response = call("Sign", signer -> signer.sign(request));
     JWSObject token;
     try {
-      token =
-          JWSObject.parse(
-              bytes(response, SIGNED_HEADER).toStringUtf8()
-                  + "."
-                  + payload
-                  + "."
-                  + bytes(response, SIGNED_SIGNATURE).toStringUtf8());
+      token = JWSObject.parse(response.getHeader() + "." + payload + "." + response.getSignature());
     } catch (ParseException e) {
       throw new IOException("Sign returned a malformed header or signature", e);
     }
@@ -117,6 +117,6 @@ final class ExternalSignerClient implements AutoCloseable {
 
   @Override
   public void close() {
-    grpc.close();
+    channel.shutdownNow();
   }
 }

@@ -1,7 +1,9 @@
 package kontiki.orchestrator.apiserver.tracing;
 
 import io.grpc.ManagedChannel;
-import java.io.IOException;
+import io.grpc.StatusRuntimeException;
+import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
+import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import kontiki.base.tracing.Tracer;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.http.ApiRequest;
 import kontiki.orchestrator.apiserver.http.RequestInfo;
-import kontiki.orchestrator.apiserver.outbound.UntypedGrpcClient;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 import org.slf4j.Logger;
@@ -24,12 +25,13 @@ import org.slf4j.LoggerFactory;
 public final class RequestTracer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestTracer.class);
   private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(10);
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   /** Other clients must not be able to force sampling, or to add spans to a trace. */
   private static final List<String> TRUSTED_GROUPS =
       List.of(ApiUserInfo.MASTERS_GROUP, "system:monitoring");
 
-  private final UntypedGrpcClient collector;
+  private final ManagedChannel collector;
   private final Tracer tracer;
 
   /** Used only by the exporting thread. */
@@ -37,11 +39,10 @@ public final class RequestTracer implements AutoCloseable {
 
   public RequestTracer(TracingSettings settings, InstantSource clock, RandomGenerator random) {
     URI address = settings.collector();
-    ManagedChannel channel =
+    this.collector =
         address.getScheme().equals("unix")
             ? GrpcChannels.local(Path.of(address.getPath()))
             : GrpcChannels.open(List.of(address), TlsIdentity.ofPem(null, null, null));
-    this.collector = new UntypedGrpcClient(channel, Tracer.SERVICE, EXPORT_TIMEOUT);
     this.tracer =
         new Tracer("apiserver", settings.samplesPerMillion(), clock, random, this::export);
   }
@@ -79,11 +80,15 @@ public final class RequestTracer implements AutoCloseable {
         + (info.subresource().isEmpty() ? "" : "/" + info.subresource());
   }
 
-  private void export(byte[] batch) {
+  private void export(ExportTraceServiceRequest batch) {
     try {
-      var _ = collector.call("Export", batch);
+      var _ =
+          TraceServiceGrpc.newBlockingStub(collector)
+              .withDeadlineAfter(EXPORT_TIMEOUT)
+              .withMaxInboundMessageSize(RESPONSE_BYTES_MAX)
+              .export(batch);
       failing = false;
-    } catch (IOException e) {
+    } catch (StatusRuntimeException e) {
       if (!failing) {
         LOG.warn(
             "dropping spans: check the collector in --tracing-config-file cause={}",
@@ -96,6 +101,6 @@ public final class RequestTracer implements AutoCloseable {
   @Override
   public void close() {
     tracer.close();
-    collector.close();
+    collector.shutdownNow();
   }
 }
