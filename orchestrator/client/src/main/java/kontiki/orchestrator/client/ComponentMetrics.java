@@ -22,6 +22,8 @@ import kontiki.pki.transport.HttpHandler;
  */
 @Internal
 public final class ComponentMetrics {
+  private static final String PATH = "/metrics";
+
   private final RestClientMetrics requests = new RestClientMetrics();
   private final MetricsRegistry registry =
       new MetricsRegistry()
@@ -60,7 +62,7 @@ public final class ComponentMetrics {
   /** Returns the handlers of {@code /metrics} and {@code /metrics/slis}, by path. */
   public Map<String, HttpHandler> handlers(Health health) {
     return Map.of(
-        MetricsPage.PATH,
+        PATH,
         exchange -> respond(registry, exchange),
         HealthCheckMetrics.PATH,
         health::respondWithMetrics);
@@ -79,7 +81,7 @@ public final class ComponentMetrics {
           exchange.respond(
               200, Headers.of("content-type", MetricsRegistry.CONTENT_TYPE), text.toByteArray());
         };
-    return Map.of(MetricsPage.PATH, page, HealthCheckMetrics.PATH, health::respondWithMetrics);
+    return Map.of(PATH, page, HealthCheckMetrics.PATH, health::respondWithMetrics);
   }
 
   private record RecordingTransport(ApiClient client, RestClientMetrics requests)
