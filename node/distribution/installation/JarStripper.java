@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * <p>Also removes the network libraries that Ratis bundles for its own transports, which Kontiki
  * replaces. Each JVM keeps the names of all files on its class path in its heap.
  *
- * <p>Also unregisters dnsjava's resolver, which each process would load at its first lookup.
+ * <p>Unregisters dnsjava's resolver. The JVM uses the first that it finds, which must be Kontiki's.
  *
  * <p>Converts the classes of picocli to the format of Java 8. Theirs is too old for the AOT cache.
  */
@@ -34,8 +34,7 @@ final class JarStripper {
       Pattern.compile(
           "/org/apache/ratis/thirdparty/(io/grpc|io/netty/(handler|channel|resolver|bootstrap)"
               + "|com/google/gson|com/codahale)/.*"
-              + "|/META-INF/native/.*org_apache_ratis.*"
-              + "|/META-INF/services/java.net.spi.InetAddressResolverProvider");
+              + "|/META-INF/native/.*org_apache_ratis.*");
 
   private JarStripper() {}
 
@@ -44,6 +43,10 @@ final class JarStripper {
       try (FileSystem files = FileSystems.newFileSystem(Path.of(jar))) {
         strip(files.getPath("/META-INF"));
         removeUnused(files.getPath("/"));
+        if (Files.isDirectory(files.getPath("/org/xbill/DNS"))) {
+          Files.deleteIfExists(
+              files.getPath("/META-INF/services/java.net.spi.InetAddressResolverProvider"));
+        }
         if (Files.isDirectory(files.getPath("/picocli"))) {
           convertToJava8(Path.of(jar), files.getPath("/picocli"));
         }
