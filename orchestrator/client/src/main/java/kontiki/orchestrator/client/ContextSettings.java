@@ -11,6 +11,7 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.internal.kubeconfig.ExecPlugin;
+import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ record ContextSettings(Connection connection, JsonObject cluster, JsonObject use
               + " sets as, but impersonation is not supported; use that user's own credentials");
     }
     Object skipVerify = cluster.get("insecure-skip-tls-verify");
-    if (skipVerify != null && !skipVerify.equals(false)) {
+    if (skipVerify != null && !YamlFiles.isFalse(skipVerify)) {
       throw new IllegalArgumentException(
           clusterName + " sets insecure-skip-tls-verify, which is not supported");
     }

@@ -203,7 +203,7 @@ class ContextClientTest {
   void passesArgumentsEnvironmentAndClusterInfo() throws Exception {
     plugin(
         "printf %s \"$KUBERNETES_EXEC_INFO\" >info\n" + printing(Map.of("token", "$1-$NAME-$RUN")));
-    String more = ", args: [a b], env: [{name: NAME, value: c}], provideClusterInfo: true}";
+    String more = ", args: [a b], env: [{name: NAME, value: c}], provideClusterInfo: True}";
     String extension = "extensions: [{name: client.authentication.k8s.io/exec, extension: {n: 1}}]";
     assertThat(echo(config("127.0.0.1", extension, EXEC.replace("}", more))))
         .isEqualTo("Bearer a b-c-1");

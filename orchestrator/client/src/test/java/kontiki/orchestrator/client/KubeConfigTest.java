@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,5 +93,25 @@ class KubeConfigTest {
         .hasMessageContaining("does not exist");
     assertThatThrownBy(() -> KubeConfig.parse("a: [", dir)).hasMessageContaining("not valid YAML");
     assertThatThrownBy(() -> KubeConfig.parse("- a", dir)).hasMessageContaining("not a mapping");
+    assertThatThrownBy(() -> KubeConfig.parse("a:\u00a0b\nc: d", dir))
+        .hasMessageEndingWith("check the non-breaking space on line 1");
+  }
+
+  @Test
+  void readsBooleansAsKubectlDoes() {
+    String yaml =
+        """
+        current-context: a
+        contexts: [{name: a, context: {cluster: a, user: a}}]
+        users: [{name: a, user: {token: t}}]
+        clusters: [{name: a, cluster: {server: "https://127.0.0.1", insecure-skip-tls-verify: %s}}]
+        """;
+    for (String no : List.of("false", "False", "no")) {
+      assertThatThrownBy(() -> KubeConfig.parse(yaml.formatted(no), dir).connection())
+          .as("the CA is the only problem")
+          .hasMessageContaining("certificate-authority");
+    }
+    assertThatThrownBy(() -> KubeConfig.parse(yaml.formatted("TRUE"), dir).connection())
+        .hasMessageContaining("insecure-skip-tls-verify");
   }
 }

@@ -9,7 +9,10 @@ import org.snakeyaml.engine.v2.scanner.ScannerImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.tokens.ScalarToken;
 
-/** SnakeYAML Engine lacks the escapes for U+2028 and U+2029, which kubectl writes. */
+/**
+ * Helps SnakeYAML Engine with special characters. For example, it lacks the escapes for U+2028 and
+ * U+2029, which kubectl writes.
+ */
 public final class YamlEscapes {
   private static final Pattern ESCAPE = Pattern.compile("\\\\[\\\\LP]");
 
@@ -57,5 +60,16 @@ public final class YamlEscapes {
                   case "\\P" -> "\\u2029";
                   default -> escape.group();
                 }));
+  }
+
+  /**
+   * Returns an addition to the message of a syntax error, or an empty string. Text that was copied
+   * from a web page can have non-breaking spaces, which look like spaces but are none in YAML.
+   */
+  public static String syntaxHint(String text) {
+    int space = text.indexOf('\u00a0');
+    return space < 0
+        ? ""
+        : "; check the non-breaking space on line " + text.substring(0, space + 1).lines().count();
   }
 }

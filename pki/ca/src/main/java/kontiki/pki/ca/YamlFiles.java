@@ -32,7 +32,8 @@ public final class YamlFiles {
     } catch (MarkedYamlEngineException e) {
       String line =
           e.getProblemMark().map(mark -> "line " + (mark.getLine() + 1) + ": ").orElse("");
-      throw new IllegalArgumentException("is not valid YAML: " + line + e.getProblem());
+      throw new IllegalArgumentException(
+          "is not valid YAML: " + line + e.getProblem() + YamlEscapes.syntaxHint(text));
     } catch (YamlEngineException e) {
       throw new IllegalArgumentException("is not valid YAML: " + e.getMessage());
     }
@@ -41,5 +42,15 @@ public final class YamlFiles {
           "has " + documents.size() + " YAML documents; merge them into one");
     }
     return documents.isEmpty() ? null : documents.getFirst();
+  }
+
+  /** Kubernetes reads YAML 1.1, whose booleans include words that {@link #parse} leaves as text. */
+  public static boolean isTrue(@Nullable Object value) {
+    return String.valueOf(value).matches("(?i)true|yes|y|on");
+  }
+
+  /** Like {@link #isTrue}, for the spellings of false. */
+  public static boolean isFalse(@Nullable Object value) {
+    return String.valueOf(value).matches("(?i)false|no|n|off");
   }
 }

@@ -57,7 +57,8 @@ final class YamlReader {
         }
       }
     } catch (YamlEngineException e) {
-      throw new TreeSyntaxException("error converting YAML to JSON: yaml: " + oneLine(e));
+      throw new TreeSyntaxException(
+          "error converting YAML to JSON: yaml: " + oneLine(e) + YamlEscapes.syntaxHint(text));
     } catch (IllegalArgumentException e) {
       // The scanner throws this if the input ends inside an escape sequence.
       throw new TreeSyntaxException(

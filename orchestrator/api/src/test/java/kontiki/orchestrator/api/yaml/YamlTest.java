@@ -85,6 +85,8 @@ class YamlTest {
         .isInstanceOf(TreeSyntaxException.class)
         .hasMessageStartingWith("error converting YAML to JSON: yaml: ")
         .hasMessageContaining("line 3");
+    assertThatThrownBy(() -> parse("a: 1\nb:\u00a02\nc: 3\n"))
+        .hasMessageEndingWith("check the non-breaking space on line 2");
   }
 
   @Test

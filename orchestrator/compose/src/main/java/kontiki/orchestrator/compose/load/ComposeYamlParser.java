@@ -67,14 +67,8 @@ final class ComposeYamlParser {
     } catch (MarkedYamlEngineException e) {
       // The full message quotes the source, which may contain a password.
       int problemLine = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(line);
-      int space = text.indexOf('\u00a0');
-      String hint =
-          space < 0
-              ? ""
-              : "; check the non-breaking space on line "
-                  + text.substring(0, space + 1).lines().count();
       throw new SourceLocation(file, problemLine, "")
-          .error("invalid YAML: " + e.getProblem() + hint);
+          .error("invalid YAML: " + e.getProblem() + YamlEscapes.syntaxHint(text));
     } catch (YamlEngineException | IllegalArgumentException e) {
       throw new ComposeException(
           file + ": invalid YAML: a control character or an invalid escape sequence", e);

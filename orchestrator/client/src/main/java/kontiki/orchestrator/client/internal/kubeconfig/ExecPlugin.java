@@ -19,6 +19,7 @@ import kontiki.base.platform.Terminal;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,7 +161,7 @@ public final class ExecPlugin {
       builder.environment().put(variable.string("name", ""), variable.string("value", ""));
     }
     JsonObject spec = JsonObject.of("interactive", interactive);
-    if (config.bool("provideClusterInfo")) {
+    if (YamlFiles.isTrue(config.get("provideClusterInfo"))) {
       spec.put("cluster", cluster);
     }
     JsonObject info = JsonObject.of("kind", KIND, "apiVersion", apiVersion, "spec", spec);
