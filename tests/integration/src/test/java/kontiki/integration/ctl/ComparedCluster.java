@@ -15,6 +15,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,6 +50,7 @@ final class ComparedCluster implements AutoCloseable {
   static final Path RESOURCES = Path.of("src/test/resources/ctl").toAbsolutePath();
 
   private static final String EDITOR_FLAG = "--editor=";
+  private static final String FIRST_NODE = "/api/v1/nodes/kn1";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Set<String> SYSTEM_NAMESPACES =
       Set.of("default", "kube-system", "kube-public", "kube-node-lease");
@@ -62,10 +65,16 @@ final class ComparedCluster implements AutoCloseable {
    * What a command did.
    *
    * @param objects the objects afterwards, by path
+   * @param canonicalObjects the same objects, without what differs between equal clusters
    * @param streams the exec requests that reached the kubelet
    */
   record Outcome(
-      int code, String out, String err, Map<String, JsonObject> objects, Set<String> streams) {}
+      int code,
+      String out,
+      String err,
+      Map<String, JsonObject> objects,
+      List<String> canonicalObjects,
+      Set<String> streams) {}
 
   private final MemoryStorage storage = new MemoryStorage();
   private final Set<String> streams = new ConcurrentSkipListSet<>();
@@ -77,6 +86,10 @@ final class ComparedCluster implements AutoCloseable {
   private final Path kubeconfig;
   private Map<String, JsonObject> objects = Map.of();
   private long objectsRevision = -1;
+  private Map<String, String> canonicalByVersion = Map.of();
+
+  /** The UID and resource version of each initial object, as the last reset left them. */
+  private final Map<String, String> initialVersions = new HashMap<>();
 
   ComparedCluster(Path directory, PkiDirectory pki) throws Exception {
     this.directory = Files.createDirectories(directory);
@@ -248,7 +261,20 @@ final class ComparedCluster implements AutoCloseable {
   private Outcome outcome(int code, String out, String err) throws Exception {
     Set<String> opened = Set.copyOf(streams);
     streams.clear();
-    return new Outcome(code, out, err, objects(), opened);
+    Map<String, String> canonical = new LinkedHashMap<>();
+    for (JsonObject object : objects().values()) {
+      String known = canonicalByVersion.get(version(object));
+      canonical.put(
+          version(object), known != null ? known : OutcomeComparison.canonical(object, false));
+    }
+    canonicalByVersion = canonical;
+    return new Outcome(code, out, err, objects(), List.copyOf(canonical.values()), opened);
+  }
+
+  private static String version(JsonObject object) {
+    return object.stringAt("metadata", "uid")
+        + "@"
+        + object.stringAt("metadata", "resourceVersion");
   }
 
   /** Returns the objects of every kind that a command line can name, by path. */
@@ -274,9 +300,11 @@ final class ComparedCluster implements AutoCloseable {
     return objects;
   }
 
-  /** Removes all objects, and creates the initial ones. */
+  /** Restores the initial objects, and removes all others. */
   void reset() throws Exception {
+    Map<String, JsonObject> kept = unchangedObjects();
     List<String> paths = new ArrayList<>(objects().keySet());
+    paths.removeAll(kept.keySet());
     paths.sort(Comparator.comparing(path -> path.matches("/api/v1/namespaces/[^/]+")));
     for (String path : paths) {
       JsonObject left = admin.delete(path + "?gracePeriodSeconds=0").body();
@@ -286,23 +314,55 @@ final class ComparedCluster implements AutoCloseable {
         admin.patch(path, "merge-patch", "{'metadata':{'finalizers':null}}").ok();
       }
     }
-    kubelet.register(admin, "kn1");
+    if (!kept.containsKey(FIRST_NODE)) {
+      kubelet.register(admin, "kn1");
+      initialVersions.put(FIRST_NODE, version(admin.get(FIRST_NODE).ok()));
+    }
     String ownerUid = "";
     for (JsonObject manifest : initial) {
-      JsonObject object = manifest.deepCopy();
-      List<JsonObject> owners = object.ensureObject("metadata").objects("ownerReferences");
-      for (JsonObject owner : owners) {
-        owner.put("uid", ownerUid);
-      }
-      String collection = path(object, object.ensureObject("metadata").string("namespace", "shop"));
-      JsonObject created =
-          admin.send("POST", collection, "application/json", object.toString()).ok();
-      ownerUid = owners.isEmpty() ? created.stringAt("metadata", "uid") : ownerUid;
-      if (object.has("status")) {
-        String status = collection + "/" + ManifestReader.name(object) + "/status";
-        admin.put(status, created.put("status", object.get("status"))).ok();
-      }
+      String collection = path(manifest, manifest.object("metadata").string("namespace", "shop"));
+      String path = collection + "/" + ManifestReader.name(manifest);
+      JsonObject object =
+          kept.containsKey(path) ? kept.get(path) : create(collection, manifest, ownerUid);
+      initialVersions.put(path, version(object));
+      ownerUid = owners(manifest).isEmpty() ? object.stringAt("metadata", "uid") : ownerUid;
     }
+  }
+
+  /** Returns the initial objects that are unchanged, as are their namespaces and owners. */
+  private Map<String, JsonObject> unchangedObjects() throws Exception {
+    Map<String, JsonObject> unchanged = new HashMap<>(objects());
+    unchanged
+        .entrySet()
+        .removeIf(one -> !version(one.getValue()).equals(initialVersions.get(one.getKey())));
+    unchanged
+        .values()
+        .removeIf(object -> {
+          String namespace = object.stringAt("metadata", "namespace");
+          return namespace != null && !unchanged.containsKey("/api/v1/namespaces/" + namespace);
+        });
+    List<String> uids =
+        unchanged.values().stream().map(object -> object.stringAt("metadata", "uid")).toList();
+    unchanged
+        .values()
+        .removeIf(object ->
+            !owners(object).stream().allMatch(owner -> uids.contains(owner.string("uid"))));
+    return unchanged;
+  }
+
+  private JsonObject create(String collection, JsonObject manifest, String ownerUid)
+      throws Exception {
+    JsonObject object = manifest.deepCopy();
+    owners(object).forEach(owner -> owner.put("uid", ownerUid));
+    JsonObject created = admin.send("POST", collection, "application/json", object.toString()).ok();
+    String status = collection + "/" + ManifestReader.name(object) + "/status";
+    return object.has("status")
+        ? admin.put(status, created.put("status", object.get("status"))).ok()
+        : created;
+  }
+
+  private static List<JsonObject> owners(JsonObject object) {
+    return object.object("metadata").objects("ownerReferences");
   }
 
   private static String path(JsonObject object, @Nullable String namespace) {

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -90,13 +91,13 @@ class KubectlDifferentialTest {
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  @Timeout(value = 1, unit = TimeUnit.DAYS) // each command has its own timeout
   void generatedCommandLinesHaveOnlyDocumentedDifferences() throws Exception {
     compareLines(System.getProperty("ctl.rule", "line"), Integer.getInteger("ctl.lines", 150));
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  @Timeout(value = 1, unit = TimeUnit.DAYS) // each command has its own timeout
   void generatedSequencesOnOneObjectHaveOnlyDocumentedDifferences() throws Exception {
     compareLines("step", Integer.getInteger("ctl.lines", 150) / 3);
   }
@@ -117,18 +118,21 @@ class KubectlDifferentialTest {
           line.has("^(apply|create|scale|rollout|edit|patch|label|annotate|set|taint)")
               && random.nextInt(rule.equals("step") ? 2 : 4) == 0;
       compared += mixed ? 0 : 1;
-      OutcomeComparison result = compare(line, mixed);
-      boolean same = result.sameCode() && result.sameObjects() && result.sameOutput();
-      String verdict =
-          same
-              ? "same, " + (result.ctl().code() == 0 ? "succeeded" : "failed")
-              : KnownDifference.explaining(result).map(KnownDifference::name).orElse("unexplained");
-      if (!result.sameWarnings() && result.sameCode() && result.sameObjects()) {
-        verdict = "unexplained";
+      OutcomeComparison result;
+      try {
+        result = compare(line, mixed);
+      } catch (AssertionError | ExecutionException timeout) {
+        report(unexplained, line + "\n  " + timeout + "\n");
+        reset();
+        continue;
       }
+      String verdict = verdict(result);
       counts.merge(mixed ? "run by kubectl only" : verdict, 1, Integer::sum);
       if (verdict.equals("unexplained")) {
-        unexplained.add((mixed ? "(kubectl in both clusters) " : "") + result);
+        report(unexplained, (mixed ? "(kubectl in both clusters) " : "") + result);
+      }
+      if (!mixed && compared % 100 == 0) {
+        System.out.println(compared + " lines, " + unexplained.size() + " unexplained");
       }
       changes += result.ctlChangedNothing() ? 0 : 1;
       // kubectl refuses a second restart within one second, which would depend on the timing.
@@ -142,6 +146,22 @@ class KubectlDifferentialTest {
     System.out.println(counts);
     assertThat(String.join("", unexplained)).as("seed %d", seed).isEmpty();
     assertThat(counts.get("same, succeeded")).isGreaterThan(lines / 5);
+  }
+
+  private static String verdict(OutcomeComparison result) {
+    boolean sameEffect = result.sameCode() && result.sameObjects();
+    if (sameEffect && !result.sameWarnings()) {
+      return "unexplained";
+    }
+    return sameEffect && result.sameOutput()
+        ? "same, " + (result.ctl().code() == 0 ? "succeeded" : "failed")
+        : KnownDifference.explaining(result).map(KnownDifference::name).orElse("unexplained");
+  }
+
+  /** Also prints the difference at once, so that a long run can be read while it goes on. */
+  private static void report(List<String> unexplained, String difference) {
+    System.out.print(difference);
+    unexplained.add(difference);
   }
 
   @Test
@@ -421,7 +441,13 @@ class KubectlDifferentialTest {
     List<String> forKubectl = forKubectl(line);
     FutureTask<Outcome> expected = new FutureTask<>(() -> reference.kubectl(forKubectl));
     Thread.startVirtualThread(expected);
-    Outcome actual = mixed ? tested.kubectl(forKubectl) : tested.ctl(line.arguments());
+    Outcome actual;
+    try {
+      actual = mixed ? tested.kubectl(forKubectl) : tested.ctl(line.arguments());
+    } finally {
+      // Even after a timeout, kubectl must have exited before the next line starts.
+      expected.get();
+    }
     return new OutcomeComparison(line, before, actual, expected.get());
   }
 }

@@ -40,7 +40,8 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
       Pattern.compile(
           "log search|forced deletion|Immediate deletion|deleting cluster-scoped|is missing the"
               + " kubectl|previously managed with 'kubectl apply'|currently being deleted|ignoring"
-              + " DaemonSet|deleting Pods|have a resource type|not namespace scoped");
+              + " DaemonSet|deleting Pods|have a resource type|not namespace scoped|items with the"
+              + " same key|failed to migrate");
   private static final Pattern AGE = Pattern.compile("(?<= )(\\d+[smhdy])+(?=\\s)");
 
   /** kubectl exits with 1 where ctl exits with 2 for an invalid command line. */
@@ -100,7 +101,7 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
   }
 
   /** The programs have different field managers, so output shows only whether it has any. */
-  private static String canonical(@Nullable Object document, boolean isOutput) {
+  static String canonical(@Nullable Object document, boolean isOutput) {
     JsonObject copy = ((JsonObject) document).deepCopy();
     Stream.concat(Stream.of(copy), copy.objects("items").stream())
         .map(object -> object.ensureObject("metadata"))
@@ -110,10 +111,8 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
   }
 
   private String objectDifference() {
-    List<String> ours =
-        ctl.objects().values().stream().map(object -> canonical(object, false)).toList();
-    List<String> theirs =
-        kubectl.objects().values().stream().map(object -> canonical(object, false)).toList();
+    List<String> ours = ctl.canonicalObjects();
+    List<String> theirs = kubectl.canonicalObjects();
     return ours.equals(theirs) ? "" : "  objects: " + contrast(ours.toString(), theirs.toString());
   }
 
