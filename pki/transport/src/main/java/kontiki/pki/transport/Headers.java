@@ -1,12 +1,18 @@
 package kontiki.pki.transport;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Ordered HTTP headers. Names are case-insensitive and lowercased, as in HTTP/2. Immutable. */
+/**
+ * Ordered HTTP headers. Names are case-insensitive and lowercased, as in HTTP/2. Each character of
+ * a value is one byte on the wire, so that a proxy passes any value on unchanged. Immutable.
+ */
 public final class Headers {
   private static final Headers EMPTY = new Headers(List.of());
 
@@ -33,6 +39,16 @@ public final class Headers {
       builder.add(namesAndValues[i], namesAndValues[i + 1]);
     }
     return builder.build();
+  }
+
+  /** Returns the header value that holds a text in UTF-8, the encoding that Kubernetes uses. */
+  public static String encodeText(String text) {
+    return new String(text.getBytes(UTF_8), ISO_8859_1);
+  }
+
+  /** Returns the text of a header value in UTF-8. */
+  public static String decodeText(String value) {
+    return new String(value.getBytes(ISO_8859_1), UTF_8);
   }
 
   public static Builder builder() {

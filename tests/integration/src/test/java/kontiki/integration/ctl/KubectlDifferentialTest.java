@@ -272,6 +272,13 @@ class KubectlDifferentialTest {
   }
 
   @Test
+  void bothProgramsPrintAWarningThatIsNotAscii() throws Exception {
+    List<String> create = List.of("create", "-f", files + "/warnings.yaml", "--dry-run=server");
+    assertThat(tested.ctl(create).err()).contains("grün-日本");
+    assertThat(tested.kubectl(create).err()).contains("grün-日本");
+  }
+
+  @Test
   void editChangesOneOfTwoPortsWithTheSameNumber() throws Exception {
     Outcome outcome = tested.ctl(List.of("edit", "deploy/web", "--editor=sed -i s/UDP/SCTP/"));
     JsonObject pod =

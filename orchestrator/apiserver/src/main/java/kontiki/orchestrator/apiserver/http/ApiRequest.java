@@ -206,7 +206,7 @@ public final class ApiRequest {
       all.add("x-kubernetes-pf-prioritylevel-uid", priorityLevelUid);
     }
     for (String warning : truncateWarnings(warnings)) {
-      all.add("warning", "299 - \"" + escape(warning) + "\"");
+      all.add("warning", "299 - \"" + Headers.encodeText(escape(warning)) + "\"");
     }
     return all.build();
   }
@@ -241,7 +241,7 @@ public final class ApiRequest {
       char c = text.charAt(i);
       if (c == '"' || c == '\\') {
         escaped.append('\\').append(c);
-      } else if (c >= ' ' && c != 0x7f) {
+      } else if (!Character.isISOControl(c)) {
         escaped.append(c);
       }
     }

@@ -1,13 +1,13 @@
 package kontiki.orchestrator.cli.client;
 
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import kontiki.pki.ca.TerminalWriter;
+import kontiki.pki.transport.Headers;
 
 /** Decodes and prints the Warning headers (RFC 7234) of an API server. */
 public final class ServerWarnings {
@@ -33,13 +33,7 @@ public final class ServerWarnings {
     return headers.stream()
         .flatMap(header -> WARNING.matcher(header).results())
         .filter(warning -> warning.group(1).equals("299") && !warning.group(2).isEmpty())
-        .map(warning -> asUtf8(warning.group(2).replaceAll("\\\\(.)", "$1")))
+        .map(warning -> Headers.decodeText(warning.group(2).replaceAll("\\\\(.)", "$1")))
         .toList();
-  }
-
-  /** The HTTP client reads each byte of a header as one character, but Kubernetes sends UTF-8. */
-  private static String asUtf8(String text) {
-    String decoded = new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-    return decoded.contains("\uFFFD") ? text : decoded;
   }
 }
