@@ -164,6 +164,16 @@ class CtlLogsTest {
   }
 
   @Test
+  void anUnknownWorkloadIsAnErrorAlsoIfANodeFailsOrWithFollow() {
+    kubelet.handles(exchange -> exchange.respond(500, "broken"));
+    for (String arguments : List.of("deploy/typo", "deploy/typo -f")) {
+      Result result = logs(arguments);
+      assertThat(result.err()).contains("Warning: node kn1", "\"typo\" not found");
+      assertThat(result.code()).isOne();
+    }
+  }
+
+  @Test
   void anIncompleteResultHasExitCode3() {
     kubelet.sends(
         line("web-1", "a"), new LogItem.Warning(LogItem.Reason.Truncated, "", "too much"));

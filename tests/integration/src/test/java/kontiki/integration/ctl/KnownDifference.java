@@ -40,7 +40,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               "`my_app`", line("^create deploy.*=my_app").and(OutcomeComparison::sameCode)),
           new KnownDifference(
               "`logs deployment/web`",
-              line("^logs .*deploy/").and(OutcomeComparison::ctlChangedNothing)),
+              line("^logs .*deploy/web").and(OutcomeComparison::ctlChangedNothing)),
           new KnownDifference("`--env` takes", accepted("invalid env|--raw must be a valid URL")),
           new KnownDifference(
               "An invalid `-o`",

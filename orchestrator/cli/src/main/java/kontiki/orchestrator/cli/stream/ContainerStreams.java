@@ -171,7 +171,7 @@ public record ContainerStreams(
     }
     sender.checkInput();
     if (disconnected) {
-      // The command cannot tell this from the end of its input, and may exit with 0.
+      // To the command, a lost connection looks like the end of its input, so it may exit with 0.
       throw new IOException(
           "lost the connection to pod " + pod.name() + ", so its input may be incomplete");
     }

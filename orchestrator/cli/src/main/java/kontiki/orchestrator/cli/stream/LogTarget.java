@@ -1,5 +1,6 @@
 package kontiki.orchestrator.cli.stream;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -71,14 +72,16 @@ public record LogTarget(ResourceDiscovery.Resource resource, String namespace, S
     return CtlFetchedObject.get(session, resource, namespace, name);
   }
 
-  /** Throws the server's error if the object does not exist, as far as the user may know. */
-  void requireExists(CtlApiConnection session) {
+  /** Returns the server's error if the object does not exist, as far as the user may know. */
+  Optional<ApiException> notFoundError(CtlApiConnection session) {
     try {
       var _ = get(session);
+      return Optional.empty();
     } catch (ApiException failed) {
-      if (!failed.isForbidden()) {
+      if (!failed.isNotFound() && !failed.isForbidden()) {
         throw failed;
       }
+      return Optional.of(failed).filter(ApiException::isNotFound);
     }
   }
 }

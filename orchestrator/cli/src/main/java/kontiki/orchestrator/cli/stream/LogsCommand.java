@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -228,7 +229,6 @@ public final class LogsCommand extends AbstractCtlCommand {
   }
 
   private LogQuery withSince(LogQuery query) {
-
     return since.isPositive()
         ? query.with("sinceTime", Instant.now().minus(since).toString())
         : query;
@@ -258,6 +258,12 @@ public final class LogsCommand extends AbstractCtlCommand {
     }
     // What kubectl could print must not get lost on nodes that have no log search.
     boolean plain = !search.isAnyGiven();
+    Optional<ApiException> notFound =
+        plain && named != null ? named.notFoundError(session) : Optional.empty();
+    if (notFound.isPresent()) {
+      // Following would wait for ever after a typing mistake.
+      query = query.with("follow", null);
+    }
     if (!client.search(query, printer, plain)) {
       notice(
           "Log search is not available on all of this cluster. Reading pods/log instead:"
@@ -270,8 +276,8 @@ public final class LogsCommand extends AbstractCtlCommand {
       }
       fallback.run(containers);
     }
-    if (plain && named != null && !printer.hasPrinted() && printer.exitCode() == 0) {
-      named.requireExists(session);
+    if (notFound.isPresent() && !printer.hasPrinted()) {
+      throw notFound.get();
     }
     return printer.exitCode();
   }
