@@ -127,8 +127,7 @@ public final class EditCommand extends AbstractCtlCommand {
       return;
     }
     String path = object.path() + "?fieldManager=kontiki-edit&fieldValidation=Strict";
-    JsonObject saved =
-        session.patch(path, object.kind(), ObjectPatch.of(withoutUid, edited, withoutUid));
+    JsonObject saved = session.patch(path, object.kind(), ObjectPatch.between(withoutUid, edited));
     out().println(ObjectPrinter.name(saved) + " edited");
   }
 
