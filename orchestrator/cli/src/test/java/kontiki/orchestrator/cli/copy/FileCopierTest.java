@@ -104,4 +104,20 @@ class FileCopierTest {
       assertThat(failure).hasMessageContaining("tar failed on this host");
     }
   }
+
+  /** On Windows, a backslash separates directories, and a colon follows a drive. */
+  @ParameterizedTest
+  @ValueSource(strings = {"..\\..\\..\\file", "site\\..\\..\\file", "C:\\file", "C:file"})
+  void aWindowsPathInAnArchiveStaysInsideTheTarget(String name, @TempDir Path directory)
+      throws Exception {
+    Path container = Files.createDirectory(directory.resolve("container"));
+    Files.writeString(container.resolve(name), "new");
+    Path target = Files.createDirectories(directory.resolve("parent/target"));
+
+    copier(container, command -> command).downloadWithoutLinks("./.", target, _ -> {});
+
+    assertThat(target.resolveSibling(".").toFile().list()).containsExactly("target");
+    assertThat(target.toFile().list()).containsExactly(name);
+    assertThat(target.resolve(name)).hasContent("new");
+  }
 }
