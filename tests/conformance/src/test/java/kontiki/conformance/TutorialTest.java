@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the {@code sh} blocks of docs/tutorial.md in order, and checks that each prints the {@code
  * text} block that follows it. The {@code console} blocks start and delete the cluster, which
- * {@link LiveCluster} does for this test.
+ * {@link LiveCluster} does for this test. The commands have no kubectl on their PATH.
  */
 @Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
@@ -42,11 +42,15 @@ class TutorialTest {
     String page = Files.readString(ROOT.resolve("docs/tutorial.md")).replace("tutorial", namespace);
     List<MatchResult> blocks = BLOCK.matcher(page).results().toList();
     assertThat(blocks).hasSizeGreaterThan(10);
+    // The programs that the tutorial and the launcher need.
+    run("mkdir bin; ln -s $(type -P cat curl locale uname) bin", System.getenv("PATH"), space);
+    String path = ROOT + ":" + directory.resolve("bin");
+    run("! type kubectl", path, space);
     try {
       String output = "";
       for (MatchResult block : blocks) {
         if (block.group(1).equals("sh")) {
-          output = run(block.group(2), space.kubeconfig());
+          output = run(block.group(2), path, space);
         } else {
           assertThat(output).containsPattern(outputPattern(block.group(2)));
         }
@@ -67,7 +71,8 @@ class TutorialTest {
         .collect(Collectors.joining("(?s:.*)", "(?m)", ""));
   }
 
-  private String run(String script, Path kubeconfig) throws IOException, InterruptedException {
+  private String run(String script, String path, TestNamespace space)
+      throws IOException, InterruptedException {
     Path log = directory.resolve("output");
     ProcessBuilder builder =
         new ProcessBuilder("bash", "-euo", "pipefail", "-c", script)
@@ -75,8 +80,8 @@ class TutorialTest {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     Map<String, String> environment = builder.environment();
-    environment.put("PATH", ROOT + ":" + System.getenv("PATH"));
-    environment.put("KUBECONFIG", kubeconfig.toString());
+    environment.put("PATH", path);
+    environment.put("KUBECONFIG", space.kubeconfig().toString());
     environment.put("no_proxy", "*");
     Process shell = builder.start();
     try {

@@ -33,4 +33,12 @@ public final class Manual {
     assertThat(blocks).as("the code blocks with '%s' in %s", text, page).hasSize(1);
     return blocks.getFirst();
   }
+
+  /** Returns the only line of that shell block that contains the text. */
+  public static String command(String page, String text) {
+    List<String> lines =
+        codeBlock(page, "sh", text).lines().filter(line -> line.contains(text)).toList();
+    assertThat(lines).as("the commands with '%s' in %s", text, page).hasSize(1);
+    return lines.getFirst();
+  }
 }
