@@ -110,7 +110,7 @@ class ComposeDockerTest {
     variables = LocalCommands.concat(List.of("env", "kontiki=" + host.launcher()), sideVariables);
     host.run("cp", "-r", LocalCommands.resource("compose/docker").toString(), "/var/lib/projects")
         .succeeds();
-    run("mkdir {main,warned,operated}/shared && ./observer-images").succeeds();
+    run("mkdir {main,warned,operated}/shared main/bound && ./observer-images").succeeds();
   }
 
   private void observe(String upFlags, Function<Behaviour, String> expected) {

@@ -27,6 +27,12 @@ public final class ComposeMetadata {
    */
   public static final String REPLACE_DISRUPTED_PODS = "compose.kontiki.io/replace-disrupted-pods";
 
+  /**
+   * Volumes of an indexed Job, separated by commas. Each pod gets "-INDEX" after their PVCs' names,
+   * as in a StatefulSet.
+   */
+  public static final String INDEXED_VOLUMES = "compose.kontiki.io/indexed-volumes";
+
   /** Marks a Job that is ready, like a Deployment, once its pods have been for so many seconds. */
   public static final String MIN_READY_SECONDS = "compose.kontiki.io/min-ready-seconds";
 

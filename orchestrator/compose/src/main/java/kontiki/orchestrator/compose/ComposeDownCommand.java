@@ -99,6 +99,9 @@ final class ComposeDownCommand extends AbstractComposeCommand {
         selected.retainAll(services);
         services.retainAll(selected);
       }
+      if (!volumes) {
+        remover.checkVolumesAreMoved(selected);
+      }
       if (grace.seconds().isPresent()) {
         List<ProjectObject> workloads =
             client.workloads().values().stream()

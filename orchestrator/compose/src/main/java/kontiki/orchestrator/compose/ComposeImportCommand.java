@@ -41,17 +41,13 @@ final class ComposeImportCommand extends AbstractComposeCommand {
     try (ProjectClient client = connect(kubeconfig, project.name())) {
       var checker =
           new ImageChecker(client, InstantSource.system(), timeout.duration(), out(), this::warn);
-      ComposeProject withVolumes =
-          new ClusterFactsReader(checker)
-              .assume(
-                  project,
-                  key -> List.copyOf(docker.anonymous().getOrDefault(key, Map.of()).keySet()));
+      ComposeProject withVolumes = new ClusterFactsReader(checker).assume(project, docker::paths);
       BindMounts mode = client.nodesAreLocal() ? BindMounts.LOCAL : BindMounts.COPY;
       new VolumeImporter(checker, project, docker)
           .run(
               translate(
                   withVolumes, translation.resolve(mode, Map.of(), LiveState.NONE), translation));
-      if (docker.anonymous().isEmpty()) {
+      if (!docker.hasContainers()) {
         warn("Docker has no containers of the project, so no anonymous volume was imported");
       }
       out().println("Start the project with 'kontiki compose up'.");

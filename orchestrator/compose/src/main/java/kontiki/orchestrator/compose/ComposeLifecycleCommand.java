@@ -78,6 +78,7 @@ abstract class ComposeLifecycleCommand extends AbstractComposeCommand {
     int run(ProjectClient client, List<ServicePlan> plans) throws InterruptedException {
       ProjectRemover remover =
           new ProjectRemover(client, InstantSource.system(), timeout.duration(), err());
+      remover.checkVolumesAreMoved(plans.stream().map(ServicePlan::name).toList());
       plans.forEach(plan -> grace.warnIfLonger(plan.workload(), this::warn));
       List<ServicePlan> left = new ArrayList<>(plans);
       while (!left.isEmpty()) {

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.compose;
 
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -70,7 +71,8 @@ final class ComposePsCommand extends AbstractComposeCommand {
     List<String> names = checkServices(services);
     try (ProjectClient client = connect(kubeconfig, projectName())) {
       if (!wanted.isEmpty() || !(format.equals("table") || quiet || onlyServices)) {
-        printContainers(ContainerTable.rows(client, names), wanted);
+        printContainers(
+            ContainerTable.rows(client, names, InstantSource.system().instant()), wanted);
       } else if (onlyServices && all && !quiet) {
         client.workloads().keySet().stream()
             .filter(name -> names.isEmpty() || names.contains(name))

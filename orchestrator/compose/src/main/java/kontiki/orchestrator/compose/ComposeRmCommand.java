@@ -66,11 +66,14 @@ final class ComposeRmCommand extends AbstractComposeCommand {
         err().println("No stopped containers");
         return 0;
       }
+      ProjectRemover remover =
+          new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
+      if (!volumes) {
+        remover.checkVolumesAreMoved(selected);
+      }
       if (!force && !ConfirmationPrompt.confirm("Delete " + String.join(", ", selected) + "?")) {
         throw new ComposeException("nothing was deleted; add --force to delete without asking");
       }
-      ProjectRemover remover =
-          new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
       remover.removeServices(selected);
       if (volumes) {
         remover.removeAnonymousVolumes(selected);

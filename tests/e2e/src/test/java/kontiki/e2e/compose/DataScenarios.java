@@ -1,7 +1,11 @@
 package kontiki.e2e.compose;
 
+import java.nio.file.Path;
+import java.util.List;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.LocalCommands;
+import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +41,47 @@ public abstract class DataScenarios {
 
     single.compose(UP + " --renew-anon-volumes").succeeds();
     moved.compose("exec -T db cat /data/last").fails("No such file");
-    single.compose("down --volumes").succeeds("db.data-.* deleted");
+    single.compose("down --volumes").succeeds("data-.*-db-0 deleted");
+  }
+
+  @Test
+  void eachReplicaMovesItsOwnVolume() {
+    Project pair = Project.named(host, "pair");
+    String service = "db: {<<: *kubia, volumes: [/data], deploy: {replicas: 2%s}}";
+    pair.withServices(service.formatted(", update_config: {delay: 1s}")).compose(UP).succeeds();
+    pair.compose("exec -T --index 1 db touch /data/one").succeeds();
+    pair.compose("exec -T --index 2 db touch /data/two").succeeds();
+
+    pair.withServices(service.formatted("")).compose(UP).succeeds("moving the data");
+    pair.compose("exec -T --index 1 db ls /data").succeeds("\\Aone\\s*\\z");
+    pair.compose("exec -T --index 2 db ls /data").succeeds("\\Atwo\\s*\\z");
+    pair.compose("down --volumes").succeeds();
+  }
+
+  /** As in 1.1.0, the output of convert leaves an image's volumes to the container runtime. */
+  @Test
+  void noCommandDeletesAnImagesVolumeBeforeUpHasMovedIt() {
+    Path script = LocalCommands.resource("compose/docker/observer-images");
+    host.shell("mkdir /var/lib/observer; cd /var/lib/observer; " + script).succeeds();
+    host.kontiki("image load /var/lib/observer/observer-1.tar").succeeds();
+    Project old = Project.named(host, "old");
+    Project files =
+        old.withServices("db: {<<: *kubia, image: localhost/observer:release}, web: *kubia");
+    cluster.apply(files.compose("convert").succeeds().stdout());
+    Poll.within(120, () -> old.compose("exec -T db touch /declared/row").succeeds());
+    Poll.within(120, () -> old.compose("exec -T web true").succeeds());
+
+    String refusal = "the service db keeps /declared in the pod .*run 'kontiki compose up'";
+    for (String command : List.of("stop", "restart db", "down -t 1", "rm --stop --force")) {
+      old.compose(command).fails(refusal);
+    }
+    old.withServices("web: *kubia").compose(UP + " --remove-orphans").fails(refusal);
+    old.compose("restart web").succeeds();
+
+    files.compose(UP).succeeds("db: moving the data");
+    old.compose("restart db").succeeds();
+    old.compose("exec -T db ls /declared").succeeds("^row$");
+    old.compose("down --volumes").succeeds();
   }
 
   @Test

@@ -39,7 +39,7 @@ services:
     user: root:staff
     tmpfs: /scratch:size=1m
     shm_size: 8m
-    volumes: ["./app.env:/app.env:ro", ./shared:/shared, "data:/data:ro"]
+    volumes: ["./app.env:/app.env:ro", ./shared:/shared, bound:/seed, "data:/data:ro"]
     secrets: [password]
     configs: [{source: motd, target: /etc/motd}]
     depends_on: {migrate: {condition: service_completed_successfully}}
@@ -68,7 +68,11 @@ services:
     pull_policy: always
 networks:
   back: {internal: true}
-volumes: {data: {}, seeded: {}, bare: {}}
+volumes:
+  data: {}
+  seeded: {}
+  bare: {}
+  bound: {driver: local, driver_opts: {type: none, o: bind, device: ./bound}}
 secrets:
   password: {file: app.env}
 configs:

@@ -24,6 +24,13 @@ services:
     <<: *service
     environment: {NAME: worker}
     networks: [default, edge]
+  replica:
+    <<: *service
+    restart: ${RESTART:-no}
+    volumes: []
+    stop_grace_period: 1s
+    command: sleep 9999
+    profiles: [tools]
   stubborn:
     <<: *service
     command: sleep 9999

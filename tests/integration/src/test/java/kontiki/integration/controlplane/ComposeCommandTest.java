@@ -256,6 +256,25 @@ class ComposeCommandTest {
   }
 
   @Test
+  void replicasKeepTheirPvcsAndOnlyNewVolumesReplaceTheStatefulSet() throws IOException {
+    String yaml =
+        "services: {db: {image: a, platform: linux/none, restart: always, volumes: [/a]}}";
+    String scaled = "--wait-timeout=1 --scale db=2";
+    String uid = "ctl get statefulset db -o jsonpath={.metadata.uid} -n " + project;
+    assertThat(up(1, yaml, scaled)).contains("not ready within");
+    String first = run(0, uid);
+    assertThat(up(1, yaml, scaled, "--force-recreate")).contains("not ready within");
+    assertThat(run(0, uid)).isEqualTo(first);
+    assertThat(names("pvc")).hasSize(2);
+
+    assertThat(up(1, yaml, "--wait-timeout=10 --scale db=2 -V")).contains("not ready within");
+    assertThat(run(0, uid)).isNotEqualTo(first);
+    assertThat(names("pvc")).hasSize(4);
+    down("--volumes");
+    assertThat(names("statefulsets,pvc")).isEmpty();
+  }
+
+  @Test
   void removesOrphansOnlyOnRequest() throws IOException {
     up(0, "services: {a: &a {image: a, scale: 0}, b: *a, c: *a}");
     String yaml = "services: {a: {image: a, scale: 0}, b: {image: b, profiles: [debug]}}";

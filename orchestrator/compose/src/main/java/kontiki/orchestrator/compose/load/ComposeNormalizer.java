@@ -89,7 +89,7 @@ final class ComposeNormalizer {
               node.get("external").isMap()
                   ? node.withDefault("name", node.get("external", "name"))
                       .update("external", old -> old.withValue(true))
-                  : node;
+                  : absoluteDevice(node);
           default -> throw new IllegalStateException("unknown type in keys.txt: " + schema.type());
         };
     boolean list = Set.of("list", "one-or-list", "ports").contains(schema.type());
@@ -117,6 +117,13 @@ final class ComposeNormalizer {
     return mount.require("type").is("bind")
         ? cleaned.with("source", absolute(mount.require("source")))
         : cleaned;
+  }
+
+  /** Docker Compose resolves a volume's device only if the file names the driver. */
+  private ComposeNode absoluteDevice(ComposeNode volume) {
+    return volume.get("driver").is("local") && volume.get("driver_opts", "o").is("bind")
+        ? volume.update("driver_opts", options -> options.update("device", this::absolute))
+        : volume;
   }
 
   private ComposeNode absolute(ComposeNode node) {

@@ -2,10 +2,13 @@ package kontiki.orchestrator.compose.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +17,9 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.compose.load.ComposeException;
+import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
+import org.jspecify.annotations.Nullable;
 
 /** Describes each container with the fields and states of {@code docker compose ps --format}. */
 public final class ContainerTable {
@@ -46,25 +51,28 @@ public final class ContainerTable {
    *
    * @param services all if empty
    */
-  public static List<JsonObject> rows(ProjectClient client, List<String> services) {
+  public static List<JsonObject> rows(ProjectClient client, List<String> services, Instant now) {
     List<JsonObject> rows = new ArrayList<>();
-    Map<String, ProjectObject> withoutPods = client.workloads();
+    Map<String, ProjectObject> workloads = client.workloads();
+    Map<String, ProjectObject> withoutPods = new TreeMap<>(workloads);
     for (ServicePod pod : ServicePod.list(client, services)) {
       withoutPods.remove(pod.pod().service());
-      rows.add(
-          row(pod.pod(), pod.state(), client.project(), ServiceTable.addresses(client, pod.pod())));
+      String health =
+          health(pod.pod(), pod.state(), startPeriod(workloads.get(pod.pod().service())), now);
+      List<String> ports = ServiceTable.addresses(client, pod.pod());
+      rows.add(row(pod.pod(), pod.state(), health, client.project(), ports));
     }
     JsonObject stopped = JsonObject.of("terminated", new JsonObject());
     withoutPods.values().stream()
         .filter(workload -> services.isEmpty() || services.contains(workload.name()))
         .filter(ContainerTable::isStopped)
-        .forEach(workload -> rows.add(row(workload, stopped, client.project(), List.of())));
+        .forEach(workload -> rows.add(row(workload, stopped, "", client.project(), List.of())));
     return rows;
   }
 
   /** Describes a pod, or a workload that has none. */
   static JsonObject row(
-      ProjectObject object, JsonObject state, String project, List<String> ports) {
+      ProjectObject object, JsonObject state, String health, String project, List<String> ports) {
     List<JsonObject> containers = object.objects("spec", "containers");
     JsonObject container =
         (containers.isEmpty()
@@ -73,7 +81,6 @@ public final class ContainerTable {
             .getFirst();
     long failed = object.condition("Failed", "True").isPresent() ? 1 : 0;
     long code = state.objectOrEmpty("terminated").integer("exitCode", failed);
-    String health = state.has("running") ? health(object, container) : "";
     String name;
     String status;
     if (state.has("running")) {
@@ -100,12 +107,38 @@ public final class ContainerTable {
         .put("Status", status);
   }
 
-  /** A pod's status does not tell a check that has not passed yet from one that has failed. */
-  private static String health(ProjectObject pod, JsonObject container) {
-    if (pod.condition("Ready", "True").isEmpty()) {
-      return "starting";
+  private static Duration startPeriod(@Nullable ProjectObject workload) {
+    String seconds =
+        workload == null
+            ? ""
+            : workload.text("metadata", "annotations", ObjectNames.START_PERIOD_ANNOTATION);
+    return Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0);
+  }
+
+  /**
+   * A pod's status does not count failed probes. So a container that is not ready is unhealthy once
+   * it has had the time for all retries, after its start period or after it has been ready.
+   */
+  static String health(ProjectObject pod, JsonObject state, Duration startPeriod, Instant now) {
+    JsonObject probe = pod.objects("spec", "containers").getFirst().objectAt("readinessProbe");
+    String started = state.stringOrEmpty("running", "startedAt");
+    if (probe == null || started.isEmpty()) {
+      return "";
     }
-    return container.has("readinessProbe") ? "healthy" : "";
+    if (pod.condition("ContainersReady", "True").isPresent()) {
+      return "healthy";
+    }
+    long start = Instant.parse(started).getEpochSecond();
+    long lastRetry =
+        start + probe.integer("periodSeconds", 0) * probe.integer("failureThreshold", 0);
+    boolean wasHealthy =
+        pod.condition("ContainersReady", "False")
+            .map(condition -> condition.string("lastTransitionTime"))
+            .filter(time -> Instant.parse(time).getEpochSecond() >= lastRetry)
+            .isPresent();
+    return wasHealthy || now.minus(startPeriod).getEpochSecond() > lastRetry
+        ? "unhealthy"
+        : "starting";
   }
 
   /**

@@ -5,9 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import kontiki.base.platform.Platform;
 import kontiki.base.process.CommandRunner;
@@ -21,9 +19,16 @@ import kontiki.orchestrator.compose.translate.AnonymousVolumes;
  * The volumes of a project in this host's Docker daemon. It changes nothing there.
  *
  * @param names all of the daemon's volumes
- * @param anonymous the anonymous volumes of each service's first container, by their paths
+ * @param anonymous the anonymous volumes of the services' containers
  */
-public record DockerVolumes(Set<String> names, Map<String, Map<String, String>> anonymous) {
+public record DockerVolumes(Set<String> names, List<Anonymous> anonymous, boolean hasContainers) {
+  /**
+   * An anonymous volume and where it is mounted.
+   *
+   * @param number Docker's number of the container, from 1
+   */
+  public record Anonymous(String name, String service, String number, String path) {}
+
   private static final String LABEL = "com.docker.compose.";
 
   public static DockerVolumes read(ComposeProject project) throws IOException {
@@ -40,27 +45,38 @@ public record DockerVolumes(Set<String> names, Map<String, Map<String, String>> 
           "this Docker daemon maps user IDs, so the files would get the wrong owners; use 'docker"
               + " cp' and 'kontiki compose cp'");
     }
-    Map<String, Map<String, String>> anonymous = new TreeMap<>();
-    for (String id :
+    List<Anonymous> anonymous = new ArrayList<>();
+    List<String> containers =
         lines(
             "ps",
             "--all",
             "--quiet",
             "--filter=label=" + LABEL + "project=" + project.name(),
-            "--filter=label=" + LABEL + "oneoff=False",
-            "--filter=label=" + LABEL + "container-number=1")) {
+            "--filter=label=" + LABEL + "oneoff=False");
+    for (String id : containers) {
       JsonObject container = objects(List.of("container", "inspect", id)).getFirst();
-      Map<String, String> volumes = new TreeMap<>();
+      JsonObject labels = container.objectOrEmpty("Config", "Labels");
       for (JsonObject mount : container.objects("Mounts")) {
         if (mount.stringOrEmpty("Name").matches("[0-9a-f]{64}")) {
-          volumes.put(
-              AnonymousVolumes.normalize(mount.stringOrEmpty("Destination")),
-              mount.stringOrEmpty("Name"));
+          anonymous.add(
+              new Anonymous(
+                  mount.stringOrEmpty("Name"),
+                  labels.stringOrEmpty(LABEL + "service"),
+                  labels.stringOrEmpty(LABEL + "container-number"),
+                  AnonymousVolumes.normalize(mount.stringOrEmpty("Destination"))));
         }
       }
-      anonymous.put(container.stringOrEmpty("Config", "Labels", LABEL + "service"), volumes);
     }
-    return new DockerVolumes(Set.copyOf(lines("volume", "ls", "--quiet")), anonymous);
+    return new DockerVolumes(
+        Set.copyOf(lines("volume", "ls", "--quiet")), anonymous, !containers.isEmpty());
+  }
+
+  /** Returns the paths of a service's anonymous volumes. */
+  public List<String> paths(String service) {
+    return anonymous.stream()
+        .filter(one -> one.service.equals(service))
+        .map(Anonymous::path)
+        .toList();
   }
 
   /** Returns the directory of a volume. Fails unless it has the data, and no container uses it. */

@@ -109,11 +109,11 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
     }
     if (live == null || (live.kind() != ObjectKind.PVC && !mustReplace(live, desired))) {
       client.dryRun(desired);
-    } else if (live.kind() == ObjectKind.JOB) {
-      // The Job's pods may be running, so it must not be deleted for an invalid successor.
+    } else if (ProjectClient.WORKLOADS.contains(live.kind())) {
+      // Its pods may be running, so it must not be deleted for an invalid successor.
       JsonObject successor = desired.json().deepCopy();
       successor.ensureObject("metadata").put("name", "dry-run-" + ObjectNames.hash(live.name()));
-      client.dryRun(new ProjectObject(ObjectKind.JOB, successor));
+      client.dryRun(new ProjectObject(live.kind(), successor));
     }
   }
 
@@ -136,12 +136,16 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
   }
 
   /**
-   * A Job's template and a cluster IP are immutable. As in Compose, a finished Job runs again. A
-   * name of the project's own replaces one from a shared network.
+   * A Job's template, PVC templates and a cluster IP are immutable. As in Compose, a finished Job
+   * runs again. A name of the project's own replaces one from a shared network.
    */
   static boolean mustReplace(ProjectObject live, ProjectObject desired) {
     if (!live.peer().isEmpty()) {
       return true;
+    }
+    if (live.kind() == ObjectKind.STATEFUL_SET) {
+      String[] hash = {"metadata", "annotations", ObjectNames.PVC_TEMPLATES_HASH_ANNOTATION};
+      return !live.text(hash).equals(desired.text(hash));
     }
     if (live.kind() == ObjectKind.JOB) {
       return ServiceStatus.needsNewRun(live)

@@ -27,7 +27,8 @@ import kontiki.orchestrator.compose.translate.ProjectTranslator;
 public record ProjectClient(CtlApiConnection connection, String project) implements AutoCloseable {
   static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   static final List<ObjectKind> WORKLOADS =
-      List.of(ObjectKind.DEPLOYMENT, ObjectKind.DAEMON_SET, ObjectKind.JOB);
+      List.of(
+          ObjectKind.DEPLOYMENT, ObjectKind.STATEFUL_SET, ObjectKind.DAEMON_SET, ObjectKind.JOB);
 
   public String namespace() {
     return ObjectNames.namespace(project);

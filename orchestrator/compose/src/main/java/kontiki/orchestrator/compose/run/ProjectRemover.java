@@ -1,8 +1,10 @@
 package kontiki.orchestrator.compose.run;
 
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -59,12 +61,20 @@ public record ProjectRemover(
         .filter(job -> job.isOneOff() && !ServiceStatus.isFinished(job))
         .forEach(job -> orphans.remove(job.name()));
     if (remove) {
+      checkVolumesAreMoved(orphans);
       removeServices(orphans);
     } else if (!orphans.isEmpty()) {
       warnings.accept(
           "these services are no longer in the files: %s; delete them with --remove-orphans"
               .formatted(String.join(", ", orphans)));
     }
+  }
+
+  /** Fails if stopping these services would delete an anonymous volume that is still in a pod. */
+  public void checkVolumesAreMoved(Collection<String> services) throws InterruptedException {
+    PrintWriter quiet = new PrintWriter(Writer.nullWriter());
+    new UnmovedVolumes(new ImageChecker(client, clock, timeout, quiet, out::println))
+        .check(services);
   }
 
   /** Deletes services, but not their volumes, and waits until their pods have stopped. */

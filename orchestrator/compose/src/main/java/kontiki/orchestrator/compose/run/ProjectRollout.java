@@ -142,12 +142,16 @@ public final class ProjectRollout {
         continue;
       }
       if (live.kind() != plan.workload().kind()
-          || (status.isJob()
-              && (status.hasFailed() || ProjectApplier.mustReplace(live, plan.workload())))) {
+          || (status.isJob() && status.hasFailed())
+          || ProjectApplier.mustReplace(live, plan.workload())) {
         client.delete(live);
       } else {
         // The cause may have been fixed since the last run, so retry without the kubelet's backoff.
-        status.failedPods().forEach(client::delete);
+        // Only 'up' has moved the volumes out of the pods before.
+        boolean onlyStarts = !plan.workload().text("metadata", "uid").isEmpty();
+        status.failedPods().stream()
+            .filter(pod -> !onlyStarts || !UnmovedVolumes.mayHave(client, live, pod))
+            .forEach(client::delete);
         kept = true;
       }
     }
@@ -193,7 +197,7 @@ public final class ProjectRollout {
       return;
     }
     readySince.remove(plan.name());
-    if (status.hasRejectedPods() && status.workload().kind() == ObjectKind.DEPLOYMENT) {
+    if (status.hasRejectedPods() && status.workload().kind().isScaled()) {
       fail(plan, status.describe() + stopCreatingPods(plan));
     } else if (status.hasFailed()) {
       fail(plan, status.describe() + rollBack(plan));
@@ -239,7 +243,7 @@ public final class ProjectRollout {
     return restore(plan, old);
   }
 
-  /** A ReplicaSet replaces rejected pods without backoff, unlike a DaemonSet or a Job. */
+  /** A ReplicaSet or StatefulSet replaces rejected pods without backoff. */
   private String stopCreatingPods(ServicePlan plan) {
     ProjectObject old = previous.get(plan.name());
     String note = "; scaled to zero";

@@ -21,16 +21,25 @@ import kontiki.orchestrator.compose.translate.ProjectObject;
 public record ServicePod(ProjectClient client, ProjectObject pod) {
   private static final int MAX_OUTPUT_BYTES = 8 << 20;
 
-  /** Returns the pods of the given services or of all, by service and then oldest first. */
+  /** Returns the pods of the given services or of all, by service, index and then age. */
   public static List<ServicePod> list(ProjectClient client, List<String> services) {
     return client.list(ObjectKind.POD, ObjectNames.selector(client.project(), services)).stream()
         .filter(pod -> pod.text("metadata", "deletionTimestamp").isEmpty())
         .sorted(
             Comparator.comparing(ProjectObject::service)
+                .thenComparing(ServicePod::index)
                 .thenComparing(pod -> pod.text("metadata", "creationTimestamp"))
                 .thenComparing(ProjectObject::name))
         .map(pod -> new ServicePod(client, pod))
         .toList();
+  }
+
+  /** Returns 0 for a pod that is neither of a StatefulSet nor of an indexed Job. */
+  private static int index(ProjectObject pod) {
+    String index =
+        pod.text("metadata", "labels", "apps.kubernetes.io/pod-index")
+            + pod.text("metadata", "labels", "batch.kubernetes.io/job-completion-index");
+    return index.matches("[0-9]{1,9}") ? Integer.parseInt(index) : 0;
   }
 
   /**

@@ -55,7 +55,7 @@ public record ServiceStopper(ProjectClient client) {
 
   void stop(ProjectObject workload) {
     JsonObject spec =
-        workload.kind() == ObjectKind.DEPLOYMENT
+        workload.kind().isScaled()
             ? JsonObject.of("replicas", 0)
             : workload.kind() == ObjectKind.JOB
                 ? JsonObject.of("suspend", true)
@@ -70,7 +70,7 @@ public record ServiceStopper(ProjectClient client) {
         client.delete(workload);
         client.apply(newRun(workload));
       }
-    } else if (workload.kind() == ObjectKind.DEPLOYMENT && isStopped(workload)) {
+    } else if (workload.kind().isScaled() && isStopped(workload)) {
       long replicas = Long.parseLong(workload.text("metadata", "annotations", STOPPED));
       patch(workload, null, JsonObject.of("replicas", replicas));
     } else {

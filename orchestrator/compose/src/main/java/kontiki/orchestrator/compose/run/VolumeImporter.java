@@ -76,9 +76,11 @@ public record VolumeImporter(ImageChecker checker, ComposeProject project, Docke
   private Optional<String> dockerVolume(ServicePlan plan, ProjectObject pvc) {
     String path = pvc.text("metadata", "annotations", AnonymousVolumes.PATH_ANNOTATION);
     if (!path.isEmpty()) {
-      return docker.anonymous().entrySet().stream()
-          .filter(service -> ObjectNames.dnsLabel(service.getKey()).equals(plan.name()))
-          .flatMap(service -> Stream.ofNullable(service.getValue().get(path)))
+      String number = String.valueOf(AnonymousVolumes.replica(pvc) + 1);
+      return docker.anonymous().stream()
+          .filter(one -> ObjectNames.dnsLabel(one.service()).equals(plan.name()))
+          .filter(one -> one.number().equals(number) && one.path().equals(path))
+          .map(DockerVolumes.Anonymous::name)
           .findFirst();
     }
     return project.model().get("volumes").entries().entrySet().stream()

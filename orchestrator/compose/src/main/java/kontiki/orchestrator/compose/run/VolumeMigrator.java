@@ -6,8 +6,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ImageInspection.Request;
@@ -22,8 +23,8 @@ import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ServicePlan;
 
 /**
- * Moves the data of anonymous volumes from a pod to their new PVCs. Release 1.1.0 kept it in
- * emptyDir volumes and in the container runtime's directories, and so do replicas.
+ * Moves the data of anonymous volumes from pods to their new PVCs. Release 1.1.0 kept it in
+ * emptyDir volumes and in the container runtime's directories, and so do rolling updates.
  *
  * <p>Those directories last only as long as the pod, and a copy is consistent only once the
  * container has stopped. So the container gets an image name that is not valid: the kubelet stops
@@ -51,58 +52,74 @@ public record VolumeMigrator(ImageChecker checker) {
     List<ProjectObject> pods = client.list(ObjectKind.POD);
     boolean checked = false;
     for (ServicePlan plan : applier.plans()) {
-      Optional<ProjectObject> pod =
-          renewed.contains(plan.name()) ? Optional.empty() : oldestPod(plan, pods);
-      List<ProjectObject> pvcs = new ArrayList<>();
+      List<ProjectObject> old = renewed.contains(plan.name()) ? List.of() : oldestFirst(plan, pods);
+      Map<Integer, List<ProjectObject>> byReplica = new TreeMap<>();
       for (ProjectObject pvc : plan.supporting()) {
         String state =
             pvc.kind() == ObjectKind.PVC ? states.getOrDefault(pvc.name(), FROM_POD) : "";
-        if (state.equals(FROM_POD) && pod.filter(old -> keepsInPod(old, pvc)).isPresent()) {
-          pvcs.add(pvc);
+        if (state.equals(FROM_POD) && isInPod(pvc, old)) {
+          byReplica.computeIfAbsent(AnonymousVolumes.replica(pvc), _ -> new ArrayList<>()).add(pvc);
         } else if (!state.isEmpty() && states.containsKey(pvc.name())) {
           throw new ComposeException(
               "an interrupted copy has left the volume %1$s incomplete; repeat the import, or delete it with 'kontiki ctl delete pvc %1$s -n %2$s'"
                   .formatted(pvc.name(), client.namespace()));
         }
       }
-      if (!pvcs.isEmpty()) {
-        if (!checked) {
-          applier.check();
-          checked = true;
-        }
-        moveOrFail(plan, pod.orElseThrow(), pvcs);
+      if (!byReplica.isEmpty() && !checked) {
+        applier.check();
+        checked = true;
+      }
+      for (Map.Entry<Integer, List<ProjectObject>> each : byReplica.entrySet()) {
+        moveOrFail(plan, old.get(each.getKey()), each.getValue());
       }
     }
   }
 
   /** The pod of a Job loses these directories when its container stops. */
-  private static Optional<ProjectObject> oldestPod(ServicePlan plan, List<ProjectObject> pods) {
+  static boolean isMovable(ProjectObject pod) {
+    return !containerId(pod).isEmpty()
+        && pod.text("metadata", "deletionTimestamp").isEmpty()
+        && pod.text("spec", "restartPolicy").equals("Always")
+        && !pod.text("status", "phase").matches("Succeeded|Failed");
+  }
+
+  private static List<ProjectObject> oldestFirst(ServicePlan plan, List<ProjectObject> pods) {
     return pods.stream()
-        .filter(pod -> pod.service().equals(plan.name()) && !containerId(pod).isEmpty())
-        .filter(pod -> pod.text("metadata", "deletionTimestamp").isEmpty())
-        .filter(pod -> pod.text("spec", "restartPolicy").equals("Always"))
-        .filter(pod -> !pod.text("status", "phase").matches("Succeeded|Failed"))
-        .min(
+        .filter(pod -> pod.service().equals(plan.name()) && isMovable(pod))
+        .sorted(
             Comparator.comparing((ProjectObject pod) -> pod.text("metadata", "creationTimestamp"))
-                .thenComparing(ProjectObject::name));
+                .thenComparing(ProjectObject::name))
+        .toList();
   }
 
   private static String path(ProjectObject pvc) {
     return pvc.text("metadata", "annotations", AnonymousVolumes.PATH_ANNOTATION);
   }
 
-  /** Returns whether a pod has no volume at a PVC's path, or an emptyDir volume on the disk. */
-  private static boolean keepsInPod(ProjectObject pod, ProjectObject pvc) {
+  /**
+   * Returns whether a replica's pod has no volume at its PVC's path, or an emptyDir on the disk.
+   */
+  private static boolean isInPod(ProjectObject pvc, List<ProjectObject> pods) {
+    return !path(pvc).isEmpty()
+        && AnonymousVolumes.replica(pvc) < pods.size()
+        && volumesAt(pods.get(AnonymousVolumes.replica(pvc)), path(pvc))
+            .allMatch(VolumeMigrator::isOnDisk);
+  }
+
+  /** Returns whether a volume is an emptyDir on the node's disk. */
+  static boolean isOnDisk(JsonObject volume) {
+    return new JsonObject().equals(volume.get("emptyDir"));
+  }
+
+  static Stream<JsonObject> volumesAt(ProjectObject pod, String path) {
     List<String> mounted =
         pod.objects("spec", "containers").getFirst().objects("volumeMounts").stream()
-            .filter(mount ->
-                AnonymousVolumes.normalize(mount.stringOrEmpty("mountPath")).equals(path(pvc)))
+            .filter(
+                mount -> AnonymousVolumes.normalize(mount.stringOrEmpty("mountPath")).equals(path))
             .map(mount -> mount.stringOrEmpty("name"))
             .toList();
-    return !path(pvc).isEmpty()
-        && pod.objects("spec", "volumes").stream()
-            .filter(volume -> mounted.contains(volume.stringOrEmpty("name")))
-            .allMatch(volume -> new JsonObject().equals(volume.get("emptyDir")));
+    return pod.objects("spec", "volumes").stream()
+        .filter(volume -> mounted.contains(volume.stringOrEmpty("name")));
   }
 
   private static JsonObject status(ProjectObject pod) {
@@ -110,7 +127,7 @@ public record VolumeMigrator(ImageChecker checker) {
   }
 
   /** Returns the ID of the container that ran last, or an empty string. */
-  private static String containerId(ProjectObject pod) {
+  static String containerId(ProjectObject pod) {
     JsonObject status = status(pod);
     String id = status.stringOrEmpty("containerID");
     return (id.isEmpty() ? status.stringOrEmpty("lastState", "terminated", "containerID") : id)
@@ -168,7 +185,7 @@ public record VolumeMigrator(ImageChecker checker) {
   }
 
   /** Returns the node's directory for each mount of the pod's container. */
-  private Map<String, String> sources(ProjectObject pod) throws InterruptedException {
+  Map<String, String> sources(ProjectObject pod) throws InterruptedException {
     var query =
         new Query(
             CopyContainer.TOOLS_IMAGE,

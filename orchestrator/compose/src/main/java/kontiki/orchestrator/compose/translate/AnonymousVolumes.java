@@ -5,10 +5,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.compose.load.ComposeNode;
 
 /**
  * The volumes without a name: those in a service's {@code volumes}, and those that its image
- * declares. Each has a PVC, whose name follows from the service and the path.
+ * declares. Each replica has a PVC for each. It is named VOLUME-SERVICE-INDEX, as by a StatefulSet,
+ * so that the first replica keeps its data when the kind of the workload changes.
  */
 public final class AnonymousVolumes {
   /** The label of a PVC with the name of its service. */
@@ -42,32 +44,42 @@ public final class AnonymousVolumes {
   }
 
   /**
-   * Returns whether the service has one container at a time. Otherwise each needs its own volume,
-   * and a workload's template cannot give its pods different PVCs that outlast them.
+   * Returns whether the volumes outlast their pods. A global service, and one whose pods are
+   * replaced while others serve, needs Swarm, which deletes anonymous volumes with each task.
    */
   static boolean arePersistent(ServiceContext service) {
+    ComposeNode update = service.get("deploy", "update_config");
     return !service.isOneOff()
-        && service.replicas() <= 1
         && !service.get("deploy", "mode").is("global")
-        && !service.get("deploy", "update_config", "order").is("start-first");
+        && !update.get("order").is("start-first")
+        && !(update.isSet() && service.replicas() > 1);
   }
 
-  static ProjectObject pvc(ServiceContext service, String target) {
+  /** Returns the name of a path's volume in the pod. */
+  static String volumeName(ServiceContext service, String target) {
     String path = normalize(target);
-    int generation = ClusterFacts.of(service.get()).generations().getOrDefault(path, 1);
-    String name =
-        "%s.%s-%s"
-            .formatted(
-                service.name(),
-                ObjectNames.dnsLabel(path.substring(path.lastIndexOf('/') + 1)),
-                ObjectNames.hash(generation + path));
+    String hash = ObjectNames.hash(generation(service, path) + path);
+    return ObjectNames.dnsLabel(path.substring(path.lastIndexOf('/') + 1) + "-" + hash);
+  }
+
+  private static int generation(ServiceContext service, String path) {
+    return ClusterFacts.of(service.get()).generations().getOrDefault(path, 1);
+  }
+
+  /** Returns the index of the replica that a PVC belongs to, which is the last part of its name. */
+  public static int replica(ProjectObject pvc) {
+    return Integer.parseInt(pvc.name().substring(pvc.name().lastIndexOf('-') + 1));
+  }
+
+  static ProjectObject pvc(ServiceContext service, String target, String name) {
+    String path = normalize(target);
     ProjectObject pvc = VolumeTranslator.newPvc(service, name, service.options().volumeSize());
     JsonObject metadata = pvc.json().ensureObject("metadata");
     metadata.ensureObject("labels").put(SERVICE_LABEL, service.name());
     metadata
         .ensureObject("annotations")
         .put(PATH_ANNOTATION, path)
-        .put(GENERATION_ANNOTATION, String.valueOf(generation));
+        .put(GENERATION_ANNOTATION, String.valueOf(generation(service, path)));
     return pvc;
   }
 }

@@ -27,7 +27,10 @@ public record ClusterFacts(
     ImageInspection.@Nullable Result image,
     Map<String, Integer> generations,
     Set<String> hostPaths) {
-  /** The annotation of a workload with what its image declared at the last {@code up}. */
+  /**
+   * The annotation of a workload with what its image declared at the last {@code up}, or empty if
+   * that is unknown. Release 1.1.0 and {@code convert} do not set it.
+   */
   public static final String IMAGE_ANNOTATION = "compose.kontiki.io/image-config";
 
   /** No file can set this key, because it is not in the schema. */
@@ -80,13 +83,14 @@ public record ClusterFacts(
     return Optional.ofNullable(image).map(ImageInspection.Result::accounts);
   }
 
-  void annotate(ProjectObject workload) {
-    if (image != null) {
+  static void annotate(ComposeNode service, ProjectObject workload) {
+    if (service.get(KEY).isSet()) {
+      ImageInspection.Result image = of(service).image();
       workload
           .json()
           .ensureObject("metadata")
           .ensureObject("annotations")
-          .put(IMAGE_ANNOTATION, Json.text(image));
+          .put(IMAGE_ANNOTATION, image == null ? "" : Json.text(image));
     }
   }
 }

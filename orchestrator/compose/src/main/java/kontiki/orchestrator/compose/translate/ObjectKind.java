@@ -11,6 +11,7 @@ public enum ObjectKind {
   SERVICE("v1", "Service", "services"),
   DEPLOYMENT("apps/v1", "Deployment", "deployments"),
   REPLICA_SET("apps/v1", "ReplicaSet", "replicasets"),
+  STATEFUL_SET("apps/v1", "StatefulSet", "statefulsets"),
   DAEMON_SET("apps/v1", "DaemonSet", "daemonsets"),
   JOB("batch/v1", "Job", "jobs"),
   POD("v1", "Pod", "pods");
@@ -32,6 +33,11 @@ public enum ObjectKind {
         + (namespace.isEmpty() ? "" : "/namespaces/" + namespace)
         + "/"
         + plural;
+  }
+
+  /** Returns whether this is a workload whose pods are stopped by scaling it to zero. */
+  public boolean isScaled() {
+    return this == DEPLOYMENT || this == STATEFUL_SET;
   }
 
   public JsonObject newObject() {

@@ -20,8 +20,15 @@ public final class ObjectNames {
   /** Distinguishes the pods of the current template from older ones. */
   public static final String TEMPLATE_HASH_ANNOTATION = "compose.kontiki.io/template-hash";
 
+  /** Changes with a StatefulSet's PVC templates, to which the API server adds defaults. */
+  public static final String PVC_TEMPLATES_HASH_ANNOTATION =
+      "compose.kontiki.io/pvc-templates-hash";
+
   /** Increases when {@code up} replaces the pods of a service whose keys have not changed. */
   public static final String REVISION_ANNOTATION = "compose.kontiki.io/revision";
+
+  /** The {@code start_period} of a workload's health check in seconds, which a probe lacks. */
+  public static final String START_PERIOD_ANNOTATION = "compose.kontiki.io/start-period";
 
   /** The init container that copies an image's files into new volumes. */
   public static final String COPY_CONTAINER = "copy-image-files";

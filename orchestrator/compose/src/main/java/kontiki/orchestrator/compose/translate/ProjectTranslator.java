@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.load.DirectoryVolumes;
 import kontiki.orchestrator.compose.load.KeySchema;
 import kontiki.orchestrator.compose.load.SizeLimit;
 
@@ -58,7 +59,8 @@ public final class ProjectTranslator {
 
   /** Returns the services in start order. Do not apply them if {@code diagnostics} has errors. */
   public static List<ServicePlan> translate(
-      ComposeProject project, Options options, Diagnostics diagnostics) {
+      ComposeProject loaded, Options options, Diagnostics diagnostics) {
+    ComposeProject project = DirectoryVolumes.asBindMounts(loaded);
     reportUnsupported(project.model(), KeySchema.ROOT, diagnostics);
     checkUnique(project.allServices(), ObjectNames::dnsLabel, diagnostics);
     checkUnique(
@@ -83,7 +85,7 @@ public final class ProjectTranslator {
             .toList();
     for (ServiceContext service : services) {
       plans.add(service(service, serviceOwners, groups));
-      ClusterFacts.of(service.get()).annotate(plans.getLast().workload());
+      ClusterFacts.annotate(service.get(), plans.getLast().workload());
     }
     return plans;
   }
@@ -114,7 +116,7 @@ public final class ProjectTranslator {
     supporting.addAll(ports.services());
     warnOfMissingChecks(service);
     return new ServicePlan(
-        WorkloadTranslator.translate(service, pod, groups),
+        WorkloadTranslator.translate(service, pod, groups, volumes.pvcTemplates()),
         supporting,
         volumes.external(),
         ports.privatePorts(),

@@ -29,6 +29,7 @@ public final class VolumeTranslator {
   private final List<JsonObject> mountsToFill = new ArrayList<>();
   private final List<ProjectObject> objects = new ArrayList<>();
   private final List<ProjectObject> external = new ArrayList<>();
+  private final List<ProjectObject> pvcTemplates = new ArrayList<>();
 
   VolumeTranslator(ServiceContext service, JsonObject pod, JsonObject container) {
     this.service = service;
@@ -52,6 +53,11 @@ public final class VolumeTranslator {
 
   List<ProjectObject> external() {
     return external;
+  }
+
+  /** Returns a PVC for each volume of which each replica has its own, with the volume's name. */
+  List<ProjectObject> pvcTemplates() {
+    return pvcTemplates;
   }
 
   void translate(BindMountClaims binds) {
@@ -109,6 +115,10 @@ public final class VolumeTranslator {
     if (name.equals(fresh)) {
       volumes.add(JsonObject.of("name", name, type, source));
     }
+    return mountVolume(key, target, name);
+  }
+
+  private JsonObject mountVolume(ComposeNode key, String target, String name) {
     JsonObject mount = JsonObject.of("name", name, "mountPath", target);
     ContainerTranslator.copy(key.get("read_only"), mount, "readOnly");
     if (!target.startsWith("/") || mounts.put(target, mount) != null) {
@@ -132,17 +142,31 @@ public final class VolumeTranslator {
 
   private JsonObject addAnonymous(ComposeNode key, String target) {
     if (AnonymousVolumes.arePersistent(service)) {
-      ProjectObject pvc = AnonymousVolumes.pvc(service, target);
-      objects.add(pvc);
-      return mount(key, target, "persistentVolumeClaim", JsonObject.of("claimName", pvc.name()));
+      return addReplicaPvcs(key, target);
     }
     if (!service.isOneOff()) {
       diagnostics.warn(
           key,
-          "the service can have several pods, so the anonymous volume %s is deleted with each pod; mount a named volume there to keep its data"
+          "as in Swarm, the anonymous volume %s is deleted with each pod of a service that is global or has a rolling update; mount a named volume there to keep its data"
               .formatted(target));
     }
     return mount(key, target, "emptyDir", new JsonObject());
+  }
+
+  /** With several replicas, the workload's controller adds each pod's index to the PVC's name. */
+  private JsonObject addReplicaPvcs(ComposeNode key, String target) {
+    String volume = AnonymousVolumes.volumeName(service, target);
+    String prefix = volume + "-" + service.name();
+    for (long index = 0; index < Math.max(1, service.replicas()); index++) {
+      objects.add(AnonymousVolumes.pvc(service, target, prefix + "-" + index));
+    }
+    boolean several = service.replicas() > 1;
+    if (several) {
+      pvcTemplates.add(AnonymousVolumes.pvc(service, target, volume));
+    }
+    JsonObject source = JsonObject.of("claimName", several ? prefix : prefix + "-0");
+    pod.ensureList("volumes").add(JsonObject.of("name", volume, "persistentVolumeClaim", source));
+    return mountVolume(key, target, volume);
   }
 
   /** A PVC outlasts its services, so it does not get their label. */
@@ -201,13 +225,17 @@ public final class VolumeTranslator {
       diagnostics.warn(key, nodePath + " must exist on the node that runs the pod");
     } else if (Files.notExists(source)) {
       if (!key.get("bind").isSet() || key.get("bind", "create_host_path").isFalse()) {
-        throw key.error(source + " does not exist; create it, or set bind.create_host_path");
+        String other = key.get("volume").isSet() ? "" : ", or set bind.create_host_path";
+        throw key.error(source + " does not exist; create it" + other);
       }
       // The container runtime creates the directory. A hostPath type would change the pod template
       // once it exists.
       diagnostics.warn(key, source + " does not exist, and is created as an empty directory");
     }
     JsonObject mount = mount(key, target, "hostPath", hostPath);
+    if (key.get("volume", "nocopy").isFalse()) {
+      mountsToFill.add(mount);
+    }
     ComposeNode propagation = key.get("bind", "propagation");
     if (propagation.text().endsWith("slave")) {
       mount.put("mountPropagation", "HostToContainer");

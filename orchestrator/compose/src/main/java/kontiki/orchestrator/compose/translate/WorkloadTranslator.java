@@ -1,10 +1,12 @@
 package kontiki.orchestrator.compose.translate;
 
+import java.util.List;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
-/** Wraps a pod spec in a Deployment, DaemonSet or Job. */
+/** Wraps a pod spec in a Deployment, StatefulSet, DaemonSet or Job. */
 final class WorkloadTranslator {
   /** Without a health check, a container that exits at once would briefly be available. */
   private static final long MIN_RUNNING_SECONDS = 3;
@@ -13,9 +15,16 @@ final class WorkloadTranslator {
   private static final long DEFAULT_JOB_RETRIES = 6;
   private static final long UNLIMITED = Integer.MAX_VALUE;
 
+  /** A StatefulSet adds a hash to its name, and uses the result as the value of a label. */
+  private static final int MAX_STATEFUL_NAME_LENGTH = 52;
+
   private WorkloadTranslator() {}
 
-  static ProjectObject translate(ServiceContext service, JsonObject pod, VolumeGroups groups) {
+  static ProjectObject translate(
+      ServiceContext service,
+      JsonObject pod,
+      VolumeGroups groups,
+      List<ProjectObject> pvcTemplates) {
     ObjectKind kind = service.workloadKind();
     ComposeNode mode = service.get("deploy", "mode");
     if (mode.text().startsWith("global") && kind != ObjectKind.DAEMON_SET) {
@@ -26,7 +35,14 @@ final class WorkloadTranslator {
               "a Job cannot run once on each node; use replicated-job, or a global service that"
                   + " always restarts");
     }
-    JsonObject spec = kind == ObjectKind.JOB ? jobSpec(service, pod) : longRunningSpec(service);
+    JsonObject spec =
+        kind == ObjectKind.JOB
+            ? jobSpec(service, pod, !pvcTemplates.isEmpty())
+            : longRunningSpec(service);
+    if (kind == ObjectKind.DEPLOYMENT && !pvcTemplates.isEmpty()) {
+      kind = ObjectKind.STATEFUL_SET;
+      makeStateful(service, spec, pod, pvcTemplates);
+    }
     JsonObject podLabels = NetworkPolicyTranslator.podLabels(service);
     JsonObject template =
         JsonObject.of("metadata", JsonObject.of("labels", podLabels), "spec", pod);
@@ -53,6 +69,17 @@ final class WorkloadTranslator {
     ProjectObject workload =
         service.newObject(kind, service.name(), "spec", spec.put("template", template));
     service.annotate(workload.json(), service.get("deploy", "labels"));
+    if (kind == ObjectKind.STATEFUL_SET) {
+      String templates = ObjectNames.hash(Json.writeText(spec.get("volumeClaimTemplates")));
+      annotations(workload).put(ObjectNames.PVC_TEMPLATES_HASH_ANNOTATION, templates);
+    } else if (!pvcTemplates.isEmpty()) {
+      annotations(workload)
+          .put(ComposeMetadata.INDEXED_VOLUMES, String.join(",", names(pvcTemplates)));
+    }
+    long startPeriod = service.get("healthcheck", "start_period").seconds(0);
+    if (startPeriod > 0) {
+      annotations(workload).put(ObjectNames.START_PERIOD_ANNOTATION, String.valueOf(startPeriod));
+    }
     if (kind == ObjectKind.JOB && !service.runsToCompletion()) {
       markAsServer(service, workload);
     }
@@ -66,6 +93,10 @@ final class WorkloadTranslator {
     return workload;
   }
 
+  private static JsonObject annotations(ProjectObject workload) {
+    return workload.json().ensureObject("metadata").ensureObject("annotations");
+  }
+
   private static String hash(ServiceContext service, JsonObject template) {
     return ObjectNames.hash(
         template
@@ -75,7 +106,7 @@ final class WorkloadTranslator {
                 .getOrDefault(service.project().image(service.key()), ""));
   }
 
-  private static JsonObject jobSpec(ServiceContext service, JsonObject pod) {
+  private static JsonObject jobSpec(ServiceContext service, JsonObject pod, boolean needsIndex) {
     service
         .diagnostics()
         .ignore(service.get("deploy", "update_config"), "a Job has no rolling update");
@@ -96,19 +127,52 @@ final class WorkloadTranslator {
             service.replicas(),
             "podReplacementPolicy",
             "Failed");
-    if (retries == UNLIMITED || service.replicas() == 1 || service.runsToCompletion()) {
-      return spec.put("backoffLimit", retries);
+    // One replica's failure must not stop the others.
+    boolean limitsEach =
+        retries != UNLIMITED && service.replicas() != 1 && !service.runsToCompletion();
+    if (limitsEach || needsIndex) {
+      keepHostname(pod);
+      spec.put("completionMode", "Indexed");
     }
-    // One replica's failure must not stop the others. Indexed pods get a hostname of their own.
-    if (pod.has("hostname")) {
+    return spec.put(limitsEach ? "backoffLimitPerIndex" : "backoffLimit", retries);
+  }
+
+  /** The controllers give each pod that has an index a hostname of its own. */
+  private static void keepHostname(JsonObject pod) {
+    if (pod.has("hostname") && !pod.has("hostNetwork")) {
       pod.put("hostnameOverride", pod.get("hostname"));
     }
-    return spec.put("completionMode", "Indexed").put("backoffLimitPerIndex", retries);
+  }
+
+  private static List<String> names(List<ProjectObject> objects) {
+    return objects.stream().map(ProjectObject::name).toList();
+  }
+
+  /** Turns the spec of a Deployment into that of a StatefulSet. */
+  private static void makeStateful(
+      ServiceContext service, JsonObject spec, JsonObject pod, List<ProjectObject> pvcTemplates) {
+    if (service.name().length() > MAX_STATEFUL_NAME_LENGTH) {
+      service
+          .diagnostics()
+          .refuse(
+              service.get(),
+              "replicas with anonymous volumes need a name of at most %d characters; rename it"
+                  .formatted(MAX_STATEFUL_NAME_LENGTH));
+    }
+    keepHostname(pod);
+    List<String> names = names(pvcTemplates);
+    pod.ensureList("volumes")
+        .removeIf(volume -> volume instanceof JsonObject one && names.contains(one.string("name")));
+    spec.remove("progressDeadlineSeconds");
+    spec.remove("strategy");
+    // As for a DaemonSet, an old revision may show passwords.
+    spec.put("podManagementPolicy", "Parallel").put("revisionHistoryLimit", 0);
+    pvcTemplates.forEach(pvc -> spec.ensureList("volumeClaimTemplates").add(pvc.json()));
   }
 
   /** Marks a Job whose container may be a server that never exits. */
   private static void markAsServer(ServiceContext service, ProjectObject job) {
-    JsonObject annotations = job.json().ensureObject("metadata").ensureObject("annotations");
+    JsonObject annotations = annotations(job);
     annotations.put(ComposeMetadata.MIN_READY_SECONDS, String.valueOf(minRunningSeconds(service)));
     if (!RestartPolicy.of(service).runsAtMostOnce()) {
       annotations.put(ComposeMetadata.REPLACE_DISRUPTED_PODS, "true");

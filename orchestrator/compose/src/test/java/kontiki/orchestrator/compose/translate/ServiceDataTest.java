@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ImageInspection.Accounts;
 import kontiki.orchestrator.client.ImageInspection.HealthCheck;
 import kontiki.orchestrator.client.ImageInspection.Result;
@@ -73,10 +74,12 @@ class ServiceDataTest {
           volumes: ['data:/var/lib']                    | /var/lib/db        | 0
           volumes: ['data:/var/lib/db']                 | ''                 | 0
           tmpfs: /var/lib/db                            | ''                 | 0
-          scale: 2                                      | ''                 | 1
+          scale: 2                                      | /var/lib/db /var/lib/db | 0
+          deploy: {mode: global}                        | ''                 | 1
+          deploy: {replicas: 2, update_config: {delay: 1s}} | ''             | 1
           deploy: {update_config: {order: start-first}} | ''                 | 1
           """)
-  void aSingleContainerHasAPvcForEachAnonymousVolume(String keys, String paths, int warnings)
+  void eachReplicaHasAPvcForEachAnonymousVolume(String keys, String paths, int warnings)
       throws IOException {
     assertThat(String.join(" ", pvcAnnotations(web(keys), AnonymousVolumes.PATH_ANNOTATION)))
         .isEqualTo(paths);
@@ -84,11 +87,24 @@ class ServiceDataTest {
   }
 
   @Test
+  void theFirstReplicaKeepsItsPvcInAStatefulSet() throws IOException {
+    String first = web("scale: 1").supporting().getFirst().name();
+    ServicePlan several = web("scale: 2, hostname: www");
+    JsonObject template = several.workload().objects("spec", "volumeClaimTemplates").getFirst();
+    String prefix = template.stringOrEmpty("metadata", "name") + "-web-";
+
+    assertThat(several.workload().kind()).isEqualTo(ObjectKind.STATEFUL_SET);
+    assertThat(first).isEqualTo(prefix + 0);
+    assertThat(several.supporting()).extracting(ProjectObject::name).contains(first, prefix + 1);
+    assertThat(podSpec(several)).contains("hostnameOverride:www").doesNotContain("claimName");
+  }
+
+  @Test
   void onlyANewGenerationChangesThePvc() throws IOException {
     String pvc = web("scale: 1").supporting().getFirst().name();
     assertThat(podSpec(web("volumes: [/var/lib/db], command: other"))).contains("claimName:" + pvc);
     facts = new ClusterFacts(image(true), Map.of("/var/lib/db", 2), Set.of());
-    assertThat(podSpec(web("scale: 1"))).contains("claimName:web.db-").doesNotContain(pvc);
+    assertThat(podSpec(web("scale: 1"))).contains("claimName:db-").doesNotContain(pvc);
   }
 
   @Test
@@ -155,6 +171,21 @@ class ServiceDataTest {
         .containsExactly("agent");
     assertThat(translate(BindMounts.SHARED, keys, others))
         .noneMatch(plan -> podSpec(plan).contains("claimName:bind."));
+  }
+
+  @Test
+  void aVolumeThatBindsADirectoryIsABindMountThatGetsTheImagesFiles() throws IOException {
+    String volume =
+        "volumes: {data: {driver: local, driver_opts: {type: none, o: '%s', device: ./db}}}";
+    String keys = "volumes: ['data:/var/lib/db']";
+    ServicePlan plan = translate(BindMounts.HOST, keys, volume.formatted("bind")).getFirst();
+    assertThat(diagnostics.errors()).isEmpty();
+    assertThat(pvcAnnotations(plan, BackupCoverage.HOST_PATH))
+        .containsExactly(project.directory().resolve("db").toString());
+    assertThat(podSpec(plan)).contains("copy-image-files").doesNotContain("claimName:data");
+
+    translate(BindMounts.HOST, keys, volume.formatted("bind,noexec"));
+    assertThat(diagnostics.errors()).singleElement().asString().contains("driver_opts");
   }
 
   @Test

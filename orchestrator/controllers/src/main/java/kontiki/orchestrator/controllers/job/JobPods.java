@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
@@ -75,8 +78,24 @@ final class JobPods {
         .withHostname(name + "-" + text)
         .withContainers(withIndex(pod.getSpec().getContainers()))
         .withInitContainers(withIndex(pod.getSpec().getInitContainers()))
+        .withVolumes(volumes(job, pod, text))
         .endSpec()
         .build();
+  }
+
+  private static List<Volume> volumes(Job job, Pod pod, String index) {
+    String names = annotations(job).getOrDefault(ComposeMetadata.INDEXED_VOLUMES, "");
+    List<String> indexed = List.of(names.split(",", -1));
+    return pod.getSpec().getVolumes().stream()
+        .map(volume ->
+            indexed.contains(volume.getName()) && volume.getPersistentVolumeClaim() != null
+                ? new VolumeBuilder(volume)
+                    .editPersistentVolumeClaim()
+                    .withClaimName(volume.getPersistentVolumeClaim().getClaimName() + "-" + index)
+                    .endPersistentVolumeClaim()
+                    .build()
+                : volume)
+        .toList();
   }
 
   private static List<Container> withIndex(List<Container> containers) {

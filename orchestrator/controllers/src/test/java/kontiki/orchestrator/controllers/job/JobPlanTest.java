@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
@@ -133,6 +134,25 @@ class JobPlanTest {
     assertThat(decide(job, done, runs).scale().create()).hasSize(1);
     assertThat(JobPlan.decide(job, List.of(done, runs), false, Duration.ZERO, NOW).scale())
         .isEqualTo(JobScalePlan.NONE);
+  }
+
+  @Test
+  void eachIndexOfAComposeServiceGetsItsOwnPvc() {
+    JobBuilder builder = new JobBuilder(indexed(spec -> spec));
+    builder.editMetadata().addToAnnotations(ComposeMetadata.INDEXED_VOLUMES, "own").endMetadata();
+    Job job = builder.build();
+    for (String name : List.of("own", "shared")) {
+      job.getSpec()
+          .getTemplate()
+          .getSpec()
+          .getVolumes()
+          .add(
+              new VolumeBuilder().withName(name).withNewPersistentVolumeClaim(name, false).build());
+    }
+    assertThat(decide(job).scale().create())
+        .flatMap(pod -> pod.getSpec().getVolumes())
+        .map(volume -> volume.getPersistentVolumeClaim().getClaimName())
+        .containsExactly("own-0", "shared", "own-1", "shared");
   }
 
   @Test
