@@ -267,7 +267,8 @@ class ComposeCommandTest {
     assertThat(run(0, uid)).isEqualTo(first);
     assertThat(names("pvc")).hasSize(2);
 
-    assertThat(up(1, yaml, "--wait-timeout=10 --scale db=2 -V")).contains("not ready within");
+    run(0, "compose -p " + project + " stop");
+    assertThat(up(1, yaml, scaled, "--renew-anon-volumes")).contains("not ready within");
     assertThat(run(0, uid)).isNotEqualTo(first);
     assertThat(names("pvc")).hasSize(4);
     down("--volumes");

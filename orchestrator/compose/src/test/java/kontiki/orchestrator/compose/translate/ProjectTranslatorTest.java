@@ -205,7 +205,7 @@ class ProjectTranslatorTest {
         "container_name: my..web",
         "healthcheck: {retries: 1}",
         "networks: {default: {ipv4_address: 192.0.2.1}}",
-        "scale: 2, volumes: [/cache]"
+        "deploy: {mode: global}, volumes: [/cache]"
       })
   void warns(String keys) throws IOException {
     web("restart: always, " + keys);
