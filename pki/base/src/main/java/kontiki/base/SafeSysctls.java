@@ -1,6 +1,7 @@
 package kontiki.base;
 
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The sysctls that every kubelet allows, because they have no effect outside the pod. */
 public final class SafeSysctls {
@@ -21,5 +22,19 @@ public final class SafeSysctls {
           "net.ipv4.tcp_syncookies",
           "net.ipv4.tcp_wmem");
 
+  private static final Pattern FOR_COMPOSE =
+      Pattern.compile(
+          "net\\.(core\\.somaxconn|ipv4\\.ip_forward|ipv[46]\\.conf\\.[a-z0-9]+\\."
+              + "(forwarding|src_valid_mark|rp_filter|disable_ipv6|accept_ra"
+              + "|(accept|send)_redirects))");
+
   private SafeSysctls() {}
+
+  /**
+   * Returns whether Kontiki's kubelet allows a sysctl in the pod of a Compose project. Those that
+   * Kubernetes lacks change only how the pod's own interfaces and sockets treat packets.
+   */
+  public static boolean isSafeForCompose(String name) {
+    return NAMES.contains(name) || FOR_COMPOSE.matcher(name).matches();
+  }
 }

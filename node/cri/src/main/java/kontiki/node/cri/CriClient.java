@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import kontiki.node.cri.pb.*;
 
 /**
@@ -146,15 +147,33 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   }
 
   @Override
+  public void updateSpec(String containerId, UnaryOperator<byte[]> change) {
+    connection.call(() -> {
+      new ContainerdContainerClient(connection.channel()).updateSpec(containerId, change);
+      return containerId;
+    });
+  }
+
+  @Override
   public void stopContainer(String containerId, long timeoutSeconds) {
-    var request =
-        StopContainerRequest.newBuilder()
-            .setContainerId(containerId)
-            .setTimeout(timeoutSeconds)
-            .build();
-    ignoreNotFound(() ->
-        connection.runtime(
-            MUTATION_TIMEOUT_SECONDS + timeoutSeconds, stub -> stub.stopContainer(request)));
+    ignoreNotFound(() -> {
+      long seconds = sendOwnStopSignal(containerId, timeoutSeconds) ? 0 : timeoutSeconds;
+      var request =
+          StopContainerRequest.newBuilder().setContainerId(containerId).setTimeout(seconds).build();
+      connection.runtime(MUTATION_TIMEOUT_SECONDS + seconds, stub -> stub.stopContainer(request));
+    });
+  }
+
+  /** Returns whether the container has a stop signal of its own, and has had its time to exit. */
+  private boolean sendOwnStopSignal(String containerId, long timeoutSeconds) {
+    String signal =
+        timeoutSeconds == 0
+            ? ""
+            : containerStatus(containerId).getAnnotationsOrDefault(STOP_SIGNAL, "");
+    return !signal.isEmpty()
+        && connection.call(() ->
+            new ContainerdContainerClient(connection.channel())
+                .signalAndWait(containerId, Integer.parseInt(signal), timeoutSeconds));
   }
 
   @Override

@@ -2,6 +2,7 @@ package kontiki.node.cri;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import kontiki.node.cri.pb.AttachRequest;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Container;
@@ -37,6 +38,12 @@ import kontiki.node.cri.pb.VersionResponse;
  * one of these is cancelled, containerd can leave behind a task that no CRI call removes.
  */
 public interface CriRuntime {
+  /**
+   * The annotation of a container with the number of the signal that {@link #stopContainer} sends.
+   * The CRI has a field for it, which containerd 1.x ignores.
+   */
+  String STOP_SIGNAL = "kontiki.dev/stop-signal";
+
   VersionResponse version();
 
   StatusResponse status(boolean verbose);
@@ -69,6 +76,18 @@ public interface CriRuntime {
 
   /** Does not start the container. {@code sandboxConfig} must be the sandbox's original config. */
   String createContainer(String sandboxId, ContainerConfig config, PodSandboxConfig sandboxConfig);
+
+  /**
+   * Changes the OCI spec, in JSON, of a container that has not started.
+   *
+   * @throws CriException with {@code UNIMPLEMENTED} if the runtime does not support this, as it is
+   *     not part of the CRI
+   */
+  default void updateSpec(String containerId, UnaryOperator<byte[]> change) {
+    throw new CriException(
+        CriException.Reason.UNIMPLEMENTED,
+        "the container runtime cannot change a container's OCI spec");
+  }
 
   void startContainer(String containerId);
 

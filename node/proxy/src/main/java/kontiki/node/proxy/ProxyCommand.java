@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.base.metrics.MetricsRegistry;
+import kontiki.base.platform.NetworkNamespace;
 import kontiki.base.process.CommandRunner;
 import kontiki.base.zpages.ZPages;
 import kontiki.node.proxy.NetworkConditionReporter.NodeClientProvider;
@@ -28,6 +29,7 @@ import kontiki.node.proxy.network.PodSourceFilter;
 import kontiki.node.proxy.peers.NodeConnectivityProber;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
+import kontiki.node.proxy.relay.LoopbackPortRelays;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.IpvsScheduler;
 import kontiki.orchestrator.api.tree.Json;
@@ -177,6 +179,13 @@ public final class ProxyCommand implements Callable<Integer> {
           "This process's OOM score adjustment, -1000 to 1000 (default: ${DEFAULT-VALUE}).")
   private String oomScoreAdj = "";
 
+  @Option(
+      names = "--relay-loopback-ports",
+      description =
+          "Also open the loopback ports of Compose projects in the network namespace of the parent"
+              + " process, as the nodes of 'up' do.")
+  private boolean relayLoopbackPorts;
+
   @Mixin private DnsServerOptions dnsFlags = new DnsServerOptions();
   @Mixin private ProxyCredentialFlags tunnelFlags = new ProxyCredentialFlags();
   @Mixin private HealthFlags healthFlags = new HealthFlags();
@@ -225,6 +234,8 @@ public final class ProxyCommand implements Callable<Integer> {
       dns = Optional.empty();
     }
     OomScoreAdj.apply(oomScoreAdj);
+    Optional<NetworkNamespace> host =
+        relayLoopbackPorts ? Optional.of(NetworkNamespace.ofParentProcess()) : Optional.empty();
     try (ApiClient api =
         metrics.instrument(ApiClient.forComponent(KubeConfig.load(kubeconfig), "kube-proxy"))) {
       Health health =
@@ -261,6 +272,7 @@ public final class ProxyCommand implements Callable<Integer> {
       LocalNode node = new LocalNode(nodeName, nodeIp, List.of(clusterCidr.split(",")));
       try (NodeNetworkSyncer proxy = new NodeNetworkSyncer(api, node, network, backends)) {
         dns.ifPresent(server -> server.watchConfig(api));
+        host.ifPresent(namespace -> LoopbackPortRelays.start(api, nodeName, namespace));
         proxy.addChecks(health);
         metrics.registry().add(proxy::writeMetrics);
         run(proxy, handlers);

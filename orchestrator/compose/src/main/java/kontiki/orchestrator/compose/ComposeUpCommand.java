@@ -167,7 +167,8 @@ final class ComposeUpCommand extends AbstractComposeCommand {
         return report(project.name(), failures);
       }
       applier.prune();
-      printAddresses(client, plans);
+      client.settingsNotApplied().forEach(this::warn);
+      printAddresses(client, local ? List.of() : plans);
       return 0;
     }
   }
@@ -206,14 +207,16 @@ final class ComposeUpCommand extends AbstractComposeCommand {
     return Stream.concat(pullPolicy.stream(), scale(name, service).stream()).toList();
   }
 
-  private void printAddresses(ProjectClient client, List<ServicePlan> plans) {
+  /** The loopback ports of the services in {@code remote} may be on another host. */
+  private void printAddresses(ProjectClient client, List<ServicePlan> remote) {
     out().println();
     ServiceTable.print(client, List.of(), out());
-    for (ServicePlan plan : plans) {
+    for (ServicePlan plan : remote) {
       if (!plan.privatePorts().isEmpty()) {
         out()
             .printf(
-                "To reach %1$s on 127.0.0.1: kontiki ctl port-forward -n %2$s service/%1$s %3$s%n",
+                "To reach %1$s from another host than its node: kontiki ctl port-forward -n %2$s"
+                    + " service/%1$s %3$s%n",
                 plan.name(), client.namespace(), String.join(" ", plan.privatePorts()));
       }
     }

@@ -61,7 +61,7 @@ public abstract class ApplicationScenarios {
     counter.withVariable("UNIT", "hits").compose("up --builder buildah").succeeds();
     Poll.within(20, () -> host.curl(counter.url() + "/cgi-bin/count").succeeds("^[2-9] hits$"));
 
-    counter.compose("ps").succeeds("redis +1/1 +<none>");
+    counter.compose("ps").succeeds("redis +1/1 +127.0.0.1:6379->6379/tcp");
     Poll.within(20, () -> host.curl(counterPodUrl("web") + ":8080/cgi-bin/count").succeeds());
     host.run("curl", "-sS", "--connect-timeout", "2", counterPodUrl("redis") + ":6379/")
         .fails("Failed to connect|Connection timed out");

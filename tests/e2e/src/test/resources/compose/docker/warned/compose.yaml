@@ -1,4 +1,4 @@
-# Each service differs from Docker in a way that has a warning. "once" is a Job, because it has no restart policy.
+# Keys that need more than Kubernetes has. "once" is a Job, because it has no restart policy.
 x-service: &service
   image: localhost/observer:release
   restart: unless-stopped

@@ -296,7 +296,7 @@ class ComposeCommandTest {
         .contains("is invalid");
     assertThat(up(1, yaml.formatted("web: {image: a, user: www}")))
         .contains("compose.yaml:1: user: not supported");
-    assertThat(up(1, yaml.formatted("web: {image: a, stop_signal: SIGINT}"), "--strict"))
+    assertThat(up(1, yaml.formatted("web: {image: a, mem_swappiness: 0}"), "--strict"))
         .contains("--strict does not allow");
     assertThat(up(2, yaml, "--wait-timeout=0")).contains("at least 1");
     assertThat(names("services")).isEmpty();

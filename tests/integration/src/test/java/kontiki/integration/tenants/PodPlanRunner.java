@@ -110,7 +110,7 @@ final class PodPlanRunner {
                 .getSerializedSize())
         .isLessThan(2 * KubeletPodSpecLimits.MAX_METADATA_BYTES);
     results.add(sandbox);
-    results.add(HostsFile.of(pod, POD_IPS, "", config.clusterDomain()));
+    results.add(HostsFile.of(pod, POD_IPS, "", config.clusterDomain(), config.hostGatewayIp()));
     ContainerConfigBuilder builder =
         new ContainerConfigBuilder(
             paths,
@@ -129,6 +129,7 @@ final class PodPlanRunner {
           PodActionPlanner.decide(
                   new PodActionPlanner.Input(
                       pod.getSpec(),
+                      false,
                       new PodRuntimeState(sandboxes, runs),
                       ProbeResults.HEALTHY,
                       Map.of(),
@@ -165,7 +166,8 @@ final class PodPlanRunner {
     runs = runs.withReset(Set.copyOf(RestartRules.instancesToReset(pod.getSpec(), runs)));
     return List.of(
         PodActionPlanner.decide(
-            new PodActionPlanner.Input(pod.getSpec(), runs, ProbeResults.HEALTHY, Map.of(), NOW)),
+            new PodActionPlanner.Input(
+                pod.getSpec(), false, runs, ProbeResults.HEALTHY, Map.of(), NOW)),
         status(pod, runs, Map.of(), Optional.empty()));
   }
 

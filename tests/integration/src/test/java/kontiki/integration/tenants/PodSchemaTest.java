@@ -111,7 +111,6 @@ class PodSchemaTest {
     String windows = "'securityContext':{'windowsOptions':{'runAsUserName':'a'}}";
 
     coverage
-        .warnedOf("Lifecycle.stopSignal", "{'containers':[{'lifecycle':{'stopSignal':'SIGHUP'}}]}")
         .warnedOf(
             "LifecycleHandler.tcpSocket",
             "{'containers':[{'lifecycle':{'preStop':{'tcpSocket':{'port':1}}}}]}")

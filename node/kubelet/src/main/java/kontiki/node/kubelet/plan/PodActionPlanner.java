@@ -29,9 +29,14 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class PodActionPlanner {
-  /** The inputs for computing the actions. */
+  /**
+   * The inputs for computing the actions.
+   *
+   * @param keptAfterExit whether the sandbox keeps running when no container will run again
+   */
   public record Input(
       PodSpec spec,
+      boolean keptAfterExit,
       PodRuntimeState runs,
       ProbeResults probeResults,
       Map<String, CrashLoopBackoff> crashLoops,
@@ -93,7 +98,7 @@ public final class PodActionPlanner {
     for (Container container : input.spec.getContainers()) {
       allFinished &= planContainer(container);
     }
-    return allFinished ? stopOnly() : actions(false, null);
+    return allFinished && !input.keptAfterExit ? stopOnly() : actions(false, null);
   }
 
   private enum InitResult {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Sysctl;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Quantity;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.NodeSelectors;
 import kontiki.orchestrator.client.Tolerations;
 import org.jspecify.annotations.Nullable;
@@ -148,11 +150,17 @@ public final class PodAdmissionChecks {
   }
 
   /** Returns why the pod may not set one of its sysctls, or empty if it may set all. */
-  public static Optional<StatusReason> checkSysctls(PodSpec spec, SysctlAllowlist allowlist) {
+  public static Optional<StatusReason> checkSysctls(Pod pod, SysctlAllowlist configured) {
+    PodSpec spec = pod.getSpec();
+    List<String> names = securityContext(spec).getSysctls().stream().map(Sysctl::getName).toList();
+    SysctlAllowlist allowlist =
+        pod.getMetadata().getLabels().containsKey(ComposeMetadata.PROJECT)
+            ? configured.forCompose(names)
+            : configured;
     boolean hostNetwork = Boolean.TRUE.equals(spec.getHostNetwork());
     boolean hostIpc = Boolean.TRUE.equals(spec.getHostIPC());
-    return securityContext(spec).getSysctls().stream()
-        .flatMap(sysctl -> allowlist.problem(sysctl.getName(), hostNetwork, hostIpc).stream())
+    return names.stream()
+        .flatMap(name -> allowlist.problem(name, hostNetwork, hostIpc).stream())
         .findFirst()
         .map(problem -> new StatusReason("SysctlForbidden", "forbidden sysctl: " + problem));
   }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.StartOnAttach;
 import kontiki.orchestrator.client.Timestamps;
@@ -154,6 +155,14 @@ public final class PodStatusGenerator {
     if (inputs.stopping() && phase.equals(PodPhase.PENDING)) {
       // Jobs wait for a terminal phase before they remove their finalizer (KEP-3329).
       return PodPhase.FAILED;
+    }
+    SandboxInstance newest = inputs.runs().newestSandbox();
+    if (phase.equals(PodPhase.SUCCEEDED)
+        && !inputs.stopping()
+        && ComposeMetadata.isKeptAfterExit(inputs.pod())
+        && newest != null
+        && newest.ready()) {
+      return PodPhase.RUNNING;
     }
     if (PodPhase.isTerminal(phase)
         && inits.stream().anyMatch(one -> one.getState().getRunning() != null)) {

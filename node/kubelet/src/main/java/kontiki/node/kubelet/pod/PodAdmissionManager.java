@@ -212,7 +212,7 @@ final class PodAdmissionManager {
       reason =
           handlerRejection
               .or(() -> PodAdmissionChecks.check(pod, nodeFeatures))
-              .or(() -> PodAdmissionChecks.checkSysctls(pod.getSpec(), sysctls));
+              .or(() -> PodAdmissionChecks.checkSysctls(pod, sysctls));
       if (reason.isEmpty()) {
         reason = PodAdmissionChecks.checkResources(requests, others, available);
         // Preemption does not resolve a conflict of host ports.

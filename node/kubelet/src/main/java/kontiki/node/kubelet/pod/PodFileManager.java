@@ -123,7 +123,12 @@ final class PodFileManager {
     try {
       String node = Files.isReadable(NODE_HOSTS) ? Files.readString(NODE_HOSTS) : "";
       byte[] text =
-          HostsFile.of(pod, sandbox.ips(), node, services.config().clusterDomain())
+          HostsFile.of(
+                  pod,
+                  sandbox.ips(),
+                  node,
+                  services.config().clusterDomain(),
+                  services.config().hostGatewayIp())
               .getBytes(StandardCharsets.UTF_8);
       if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
         Files.createDirectories(file.getParent());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.ContainerConfig;
@@ -29,6 +30,7 @@ import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.plan.StartErrorRedactor;
 import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.runtime.ComposeContainer;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
@@ -38,6 +40,7 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.topology.Placement;
 import kontiki.node.kubelet.userns.IdRange;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -210,6 +213,11 @@ record PodRuntimeManager(
     try {
       ContainerDevices allocated = prepareDevices(pod, container);
       Optional<IdRange> ids = userIds(pod);
+      Optional<UnaryOperator<byte[]>> specChange =
+          new ComposeContainer(pod, container)
+              .specChange(
+                  Path.of("/proc"),
+                  text -> events.warning(pod, name, ComposeMetadata.NOT_APPLIED, text));
       logs.store().prepare(pod.getMetadata(), name, request.start().attempt());
       id =
           limits
@@ -233,6 +241,9 @@ record PodRuntimeManager(
                             .orElse(config),
                         sandboxConfig(pod, request.sandbox().attempt(), ids));
                   });
+      if (specChange.isPresent()) {
+        changeSpec(pod, id, specChange.get());
+      }
     } catch (ContainerConfigException | IOException unusable) {
       throw startFailure(pod, container, "CreateContainerConfigError", unusable.getMessage());
     } catch (CriException failure) {
@@ -248,6 +259,20 @@ record PodRuntimeManager(
     events.normal(pod, name, "Started", "Started container " + name);
     LOG.info("pod={} container={} event=started id={}", Store.key(pod), name, id);
     return id;
+  }
+
+  /** If the change fails, the container is removed, so that it never runs without it. */
+  private void changeSpec(Pod pod, String id, UnaryOperator<byte[]> change) {
+    try {
+      runtime.updateSpec(id, change);
+    } catch (CriException failure) {
+      tryRemove(pod, id, runtime::removeContainer);
+      throw new CriException(
+          failure.reason(),
+          "cannot set ulimits, a PID limit or tmpfs options, which needs containerd: "
+              + failure.getMessage(),
+          failure);
+    }
   }
 
   private ContainerConfig withLauncher(Pod pod, ContainerConfig config) {

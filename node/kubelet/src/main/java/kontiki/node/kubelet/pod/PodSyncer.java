@@ -21,6 +21,7 @@ import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.VolumeException;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
@@ -191,7 +192,12 @@ final class PodSyncer implements AutoCloseable {
     PodActions planned =
         PodActionPlanner.decide(
             new PodActionPlanner.Input(
-                pod.getSpec(), runs, probeResults, starter.crashLoops(), now));
+                pod.getSpec(),
+                ComposeMetadata.isKeptAfterExit(pod),
+                runs,
+                probeResults,
+                starter.crashLoops(),
+                now));
     if (planned.stopPod() || stopper.isStoppingPod()) {
       if (planned.sandboxAttempt() != null) {
         restarts.single().addRunning(pod.getSpec(), runs);

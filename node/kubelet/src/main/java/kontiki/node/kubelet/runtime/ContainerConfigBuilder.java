@@ -11,8 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import kontiki.base.LinuxSignals;
+import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.ContainerMetadata;
 import kontiki.node.cri.pb.Image;
@@ -166,6 +169,7 @@ public final class ContainerConfigBuilder {
                 .toList())
         .addAllMounts(mounts.finish())
         .addAllDevices(mounts.devices(container))
+        .addAllDevices(new ComposeContainer(pod, container).devices())
         .putLabels(CriLabels.POD_NAME, pod.getMetadata().getName())
         .putLabels(CriLabels.POD_NAMESPACE, pod.getMetadata().getNamespace())
         .putLabels(CriLabels.POD_UID, pod.getMetadata().getUid())
@@ -183,6 +187,7 @@ public final class ContainerConfigBuilder {
             Objects.toString(pod.getSpec().getTerminationGracePeriodSeconds(), "30"))
         .putAllAnnotations(sidecarAnnotation(pod, container))
         .putAllAnnotations(preStopAnnotation(container))
+        .putAllAnnotations(stopSignalAnnotation(container))
         .setLogPath(PodPaths.logFile(name, context.attempt()))
         .setStdin(Boolean.TRUE.equals(container.getStdin()))
         .setStdinOnce(Boolean.TRUE.equals(container.getStdinOnce()))
@@ -195,6 +200,15 @@ public final class ContainerConfigBuilder {
                         context.target(),
                         SecurityContextConverter.of(pod, container, context.image(), node))))
         .build();
+  }
+
+  private static Map<String, String> stopSignalAnnotation(Container container) {
+    String name =
+        container.getLifecycle() == null ? null : container.getLifecycle().getStopSignal();
+    OptionalInt signal = name == null ? OptionalInt.empty() : LinuxSignals.number(name);
+    return signal.isPresent()
+        ? Map.of(CriRuntime.STOP_SIGNAL, String.valueOf(signal.getAsInt()))
+        : Map.of();
   }
 
   private static Map<String, String> preStopAnnotation(Container container) {

@@ -3,6 +3,7 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
+import kontiki.orchestrator.client.ComposeMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** Generates a pod's /etc/hosts. */
@@ -10,7 +11,8 @@ public final class HostsFile {
   private HostsFile() {}
 
   /** Returns the file's content. The node's /etc/hosts is the base for hostNetwork pods. */
-  public static String of(Pod pod, List<String> podIps, String nodeHosts, String clusterDomain) {
+  public static String of(
+      Pod pod, List<String> podIps, String nodeHosts, String clusterDomain, String hostIp) {
     StringBuilder text = new StringBuilder("# Kubernetes-managed hosts file");
     if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
       text.append(" (host network).\n").append(nodeHosts);
@@ -51,6 +53,14 @@ public final class HostsFile {
         alias.getHostnames().forEach(name -> text.append('\t').append(requireValidField(name)));
         text.append('\n');
       }
+    }
+    String hostNames = pod.getMetadata().getAnnotations().get(ComposeMetadata.HOST_GATEWAY);
+    if (hostNames != null) {
+      text.append(requireValidField(hostIp));
+      for (String name : hostNames.split(",", -1)) {
+        text.append('\t').append(requireValidField(name));
+      }
+      text.append('\n');
     }
     return text.toString();
   }

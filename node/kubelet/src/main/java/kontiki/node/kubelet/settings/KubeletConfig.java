@@ -45,6 +45,12 @@ public record KubeletConfig(
     return nodeIps.getFirst();
   }
 
+  /** Returns the address at which pods reach the host. A node of {@code up} has another one. */
+  public String hostGatewayIp() {
+    String configured = settings.fields().text("--host-gateway-ip");
+    return configured.isEmpty() ? nodeIp() : configured;
+  }
+
   public KubeletConfig withCgroupDriver(CgroupSettings.Driver driver) {
     return new KubeletConfig(
         nodeName,

@@ -3,6 +3,7 @@ package kontiki.node.kubelet.settings;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import kontiki.base.SafeSysctls;
 
 /**
@@ -38,6 +39,13 @@ public record SysctlAllowlist(List<String> unsafe) {
     return name.matches("[^.]*/.*")
         ? name.replace('.', '\0').replace('/', '.').replace('\0', '/')
         : name;
+  }
+
+  /** Returns a list that also allows those of these sysctls that are safe for Compose. */
+  public SysctlAllowlist forCompose(List<String> sysctls) {
+    return new SysctlAllowlist(
+        Stream.concat(unsafe.stream(), sysctls.stream().filter(SafeSysctls::isSafeForCompose))
+            .toList());
   }
 
   /** Returns why a pod may not set the sysctl, in the words of Kubernetes' kubelet. */

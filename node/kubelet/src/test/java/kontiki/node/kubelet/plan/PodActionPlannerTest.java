@@ -268,7 +268,7 @@ class PodActionPlannerTest {
   private PodActions decide(PodSpec spec) {
     return PodActionPlanner.decide(
         new PodActionPlanner.Input(
-            spec, new PodRuntimeState(sandboxes, containers), health, crashLoops, NOW));
+            spec, false, new PodRuntimeState(sandboxes, containers), health, crashLoops, NOW));
   }
 
   private void sandbox(String id, int attempt, boolean ready) {

@@ -17,7 +17,10 @@ import java.util.Optional;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.quota.Amounts;
+import kontiki.orchestrator.client.ComposeMetadata;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PodAdmissionChecksTest {
   private static final PodAdmissionChecks.NodeFeatures NONE =
@@ -37,6 +40,34 @@ class PodAdmissionChecksTest {
         .contains(
             new StatusReason(
                 "SysctlForbidden", "forbidden sysctl: \"kernel.msgmax\" not allowlisted"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "net.ipv4.ip_forward, true",
+    "net.ipv4.conf.all.src_valid_mark, true",
+    "net.ipv6.conf.all.disable_ipv6, true",
+    "net.ipv4.tcp_max_tw_buckets, false",
+    "kernel.msgmax, false"
+  })
+  void composePodsMaySetMoreSysctls(String name, boolean allowed) {
+    PodSpec spec = spec(new PodSecurityContextBuilder().addNewSysctl(name, "1").build());
+    var allowlist = KubeletSettings.DEFAULT.sysctls();
+    Map<String, String> labels = Map.of(ComposeMetadata.PROJECT, "shop");
+    assertThat(PodAdmissionChecks.checkSysctls(pod(spec, labels), allowlist).isEmpty())
+        .isEqualTo(allowed);
+    assertThat(PodAdmissionChecks.checkSysctls(pod(spec, Map.of()), allowlist)).isPresent();
+    spec.setHostNetwork(true);
+    assertThat(PodAdmissionChecks.checkSysctls(pod(spec, labels), allowlist)).isPresent();
+  }
+
+  private static Pod pod(PodSpec spec, Map<String, String> labels) {
+    return new PodBuilder()
+        .withNewMetadata()
+        .withLabels(labels)
+        .endMetadata()
+        .withSpec(spec)
+        .build();
   }
 
   @Test
@@ -160,7 +191,9 @@ class PodAdmissionChecksTest {
       PodSecurityContextBuilder context, PodAdmissionChecks.NodeFeatures node) {
     PodSpec spec = spec(context.build());
     return PodAdmissionChecks.check(spec, node)
-        .or(() -> PodAdmissionChecks.checkSysctls(spec, KubeletSettings.DEFAULT.pods().sysctls()));
+        .or(() ->
+            PodAdmissionChecks.checkSysctls(
+                pod(spec, Map.of()), KubeletSettings.DEFAULT.pods().sysctls()));
   }
 
   private static PodSpec spec(PodSecurityContext context) {

@@ -286,7 +286,7 @@ class ContainerInputsTest {
             "{'spec':{'hostNetwork':true,'hostAliases':[{'ip':'10.0.0.1','hostnames':['a\\n"
                 + "10.0.0.2 b']}]}}",
             Pod.class);
-    assertThatThrownBy(() -> HostsFile.of(pod, List.of(), "", "cluster.local"))
+    assertThatThrownBy(() -> HostsFile.of(pod, List.of(), "", "cluster.local", "192.0.2.1"))
         .hasMessageContaining("hostAliases");
   }
 

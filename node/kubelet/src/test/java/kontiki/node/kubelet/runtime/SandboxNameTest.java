@@ -80,7 +80,7 @@ class SandboxNameTest {
                 .of(pod, 0)
                 .getHostname())
         .isEqualTo("db.example.com");
-    assertThat(HostsFile.of(pod, List.of("10.0.0.1"), "", "cluster.local"))
+    assertThat(HostsFile.of(pod, List.of("10.0.0.1"), "", "cluster.local", "192.0.2.1"))
         .endsWith("10.0.0.1\tdb.example.com\n");
   }
 

@@ -9,10 +9,14 @@ import kontiki.node.proxy.rules.ServiceEndpoint;
 
 /** Forwards traffic from a port of this process to the endpoints of a Service. Thread-safe. */
 interface ServiceRelay extends AutoCloseable {
-  /** Binds a listener to a free port and returns the port. Closes the listener if that fails. */
-  static int bind(NetworkChannel listener, String address) throws IOException {
+  /**
+   * Binds a listener and returns its port. Closes the listener if that fails.
+   *
+   * @param port 0 for any free one
+   */
+  static int bind(NetworkChannel listener, String address, int port) throws IOException {
     try {
-      listener.bind(new InetSocketAddress(InetAddress.ofLiteral(address), 0));
+      listener.bind(new InetSocketAddress(InetAddress.ofLiteral(address), port));
       return ((InetSocketAddress) listener.getLocalAddress()).getPort();
     } catch (IOException e) {
       listener.close();

@@ -3,6 +3,7 @@ package kontiki.node.proxy.relay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -10,7 +11,9 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import kontiki.base.platform.NetworkNamespace;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +41,31 @@ final class TcpRelay implements ServiceRelay {
    */
   TcpRelay(SelectorProvider selectorProvider, String address, Set<SocketChannel> clients)
       throws IOException {
+    this(selectorProvider, selectorProvider.openServerSocketChannel(), address, 0, clients);
+  }
+
+  /** Listens in another network namespace than that of the endpoints. */
+  TcpRelay(NetworkNamespace namespace, String address, int port) throws IOException {
+    this(
+        SelectorProvider.provider(),
+        namespace.open(ServerSocketChannel::open),
+        address,
+        port,
+        ConcurrentHashMap.newKeySet());
+  }
+
+  private TcpRelay(
+      SelectorProvider selectorProvider,
+      ServerSocketChannel listener,
+      String address,
+      int port,
+      Set<SocketChannel> clients)
+      throws IOException {
     this.selectorProvider = selectorProvider;
     this.clients = clients;
-    this.listener = selectorProvider.openServerSocketChannel();
-    this.port = ServiceRelay.bind(listener, address);
-    Thread.ofVirtual().name("relay-" + port).start(this::accept);
+    this.listener = listener;
+    this.port = ServiceRelay.bind(listener, address, port);
+    Thread.ofVirtual().name("relay-" + this.port).start(this::accept);
   }
 
   @Override
@@ -120,6 +143,8 @@ final class TcpRelay implements ServiceRelay {
   private static void copy(SocketChannel from, SocketChannel to) {
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try {
+      // The sender has already decided when to send, so waiting for more would only add a delay.
+      to.setOption(StandardSocketOptions.TCP_NODELAY, true);
       while (from.read(buffer) >= 0) {
         buffer.flip();
         while (buffer.hasRemaining()) {

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.platform.NetworkNamespace;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
@@ -32,20 +33,36 @@ final class UdpRelay implements ServiceRelay {
 
   private final SelectorProvider selectorProvider;
   private final DatagramChannel listener;
-  private final StandardProtocolFamily family;
   private final int port;
   private final UserspaceProxyBalancer balancer = new UserspaceProxyBalancer();
   private final Map<InetSocketAddress, Flow> flows = new LinkedHashMap<>(16, 0.75f, true);
 
   UdpRelay(SelectorProvider selectorProvider, String address) throws IOException {
+    this(selectorProvider, selectorProvider.openDatagramChannel(family(address)), address, 0);
+  }
+
+  /** Listens in another network namespace than that of the endpoints. */
+  UdpRelay(NetworkNamespace namespace, String address, int port) throws IOException {
+    this(
+        SelectorProvider.provider(),
+        namespace.open(() -> DatagramChannel.open(family(address))),
+        address,
+        port);
+  }
+
+  private UdpRelay(
+      SelectorProvider selectorProvider, DatagramChannel listener, String address, int port)
+      throws IOException {
     this.selectorProvider = selectorProvider;
-    this.family =
-        IpFamily.of(address) == IpFamily.IPV4
-            ? StandardProtocolFamily.INET
-            : StandardProtocolFamily.INET6;
-    this.listener = selectorProvider.openDatagramChannel(family);
-    this.port = ServiceRelay.bind(listener, address);
-    Thread.ofVirtual().name("relay-udp-" + port).start(this::receive);
+    this.listener = listener;
+    this.port = ServiceRelay.bind(listener, address, port);
+    Thread.ofVirtual().name("relay-udp-" + this.port).start(this::receive);
+  }
+
+  private static StandardProtocolFamily family(String address) {
+    return IpFamily.of(address) == IpFamily.IPV4
+        ? StandardProtocolFamily.INET
+        : StandardProtocolFamily.INET6;
   }
 
   @Override
@@ -102,7 +119,7 @@ final class UdpRelay implements ServiceRelay {
       return null;
     }
     ServiceEndpoint endpoint = order.getFirst();
-    DatagramChannel channel = selectorProvider.openDatagramChannel(family);
+    DatagramChannel channel = selectorProvider.openDatagramChannel(family(endpoint.address()));
     try {
       channel.connect(
           new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port()));

@@ -111,7 +111,12 @@ public final class IptablesRules {
     filter.put(PREFIX + "INPUT", input);
     List<String> forwardRules =
         List.of(NEW + " -j " + REFUSE, "-d " + cidrs.services() + " -j DROP");
-    filter.put(PREFIX + "FORWARD", forwardRules);
+    List<String> forward = new ArrayList<>(forwardRules);
+    if (cidrs.ipFamily() == IpFamily.IPV4) {
+      // Only the node itself may use a host port on 127.0.0.1, and its packets are not forwarded.
+      forward.addFirst("-m conntrack --ctorigdst 127.0.0.0/8 -j DROP");
+    }
+    filter.put(PREFIX + "FORWARD", forward);
     filter.put(
         PREFIX + "OUTPUT",
         Stream.concat(

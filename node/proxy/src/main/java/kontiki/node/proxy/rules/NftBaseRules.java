@@ -190,7 +190,13 @@ final class NftBaseRules {
         // Pods of a third-party CNI plugin use other interfaces.
         dnsRule(ip + " saddr " + cluster + " %s " + DNS + " accept;"),
         "ct state new jump refuse;");
-    filter(chains, "forward", "ct state new jump refuse;", toServices + " drop;");
+    filter(
+        chains,
+        "forward",
+        // Only the node itself may use a host port on 127.0.0.1, and its packets are not forwarded.
+        family == NftFamily.IP ? "ct original ip daddr 127.0.0.0/8 drop;" : "",
+        "ct state new jump refuse;",
+        toServices + " drop;");
     filter(
         chains,
         "output",

@@ -249,6 +249,30 @@ abstract class ServiceProxyContract extends ServiceProxyTestBase {
         .isInstanceOf(SocketTimeoutException.class);
   }
 
+  /** The CNI plugin portmap redirects a host port on loopback, wherever the packet comes from. */
+  @Test
+  void neighborCannotReachHostPortOnLoopback() throws Exception {
+    var neighbor = new NetworkNamespaceCommandRunner(NetworkLab.command(lab.outside));
+    neighbor.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1");
+    neighbor.run(
+        "ip", "route", "replace", "127.0.0.8", "via", NetworkLab.NODE_ADDRESS, "table", "local");
+    node()
+        .run(
+            "nft",
+            "table ip hostport { chain a { type nat hook prerouting priority -100;"
+                + " ip daddr 127.0.0.8 tcp dport 7001 dnat to 10.244.1.2:8080; }; }");
+    try {
+      proxy.remove();
+      assertThat(tcp(lab.outside, "127.0.0.8", 7001)).startsWith("a ");
+      apply();
+      assertThatThrownBy(
+              () -> tcp(lab.outside, "127.0.0.8", 7001, ReachabilityMatrix.REFUSED_MILLIS))
+          .isInstanceOf(SocketTimeoutException.class);
+    } finally {
+      node().run("nft", "delete table ip hostport");
+    }
+  }
+
   @Test
   void validRulesPassCheck() throws Exception {
     assertThat(proxy.check(plans(service(60, A, REMOTE)))).isEmpty();

@@ -96,7 +96,6 @@ final class UnsupportedPodFields {
     ifSet(container.child("securityContext"), "windowsOptions", "ignored, because nodes run Linux");
 
     ValidatedObjectView lifecycle = container.child("lifecycle");
-    ifSet(lifecycle, "stopSignal", IGNORED + "; set STOPSIGNAL in the image");
     for (String hook : List.of("postStart", "preStop")) {
       ifSet(lifecycle.child(hook), "tcpSocket", "not supported; the hook will fail");
     }

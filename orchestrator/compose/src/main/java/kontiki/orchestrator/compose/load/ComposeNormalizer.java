@@ -1,5 +1,6 @@
 package kontiki.orchestrator.compose.load;
 
+import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
  * paths, so that files can be merged. Not thread-safe.
  */
 final class ComposeNormalizer {
-  private static final int MAX_VALUES = 100_000;
+  private static final int MAX_VALUES = 400_000;
 
   private final Path directory;
   private final String home;
@@ -64,6 +65,7 @@ final class ComposeNormalizer {
               "strings");
       case "variables" -> ShortSyntax.pairs(node);
       case "pairs" -> ShortSyntax.pairs(node).map((_, value) -> leaf(value, "string"));
+      case "ulimit" -> ulimit(node);
       case "hosts" -> ShortSyntax.hosts(node);
       default -> node.is("") ? node : ScalarTypes.oneOf(node, List.of(type.split("\\|", -1)));
     };
@@ -109,6 +111,21 @@ final class ComposeNormalizer {
       }
       return known.map(type -> normalize(child, type)).orElse(child);
     });
+  }
+
+  private static ComposeNode ulimit(ComposeNode node) {
+    if (node.isMap()) {
+      return node.with("soft", ulimitValue(node.require("soft")))
+          .with("hard", ulimitValue(node.require("hard")));
+    }
+    return node.withValue(ulimitValue(node));
+  }
+
+  private static long ulimitValue(ComposeNode node) {
+    if (!node.text().matches("-1|[0-9]{1,19}") || new BigInteger(node.text()).bitLength() > 63) {
+      throw node.error("expected a whole number, or -1 for no limit");
+    }
+    return Long.parseLong(node.text());
   }
 
   private ComposeNode mount(ComposeNode mount) {

@@ -48,7 +48,10 @@ final class ComposeYamlParser {
     this.file = file;
     // With one buffer for the whole text, the reader never splits a surrogate pair.
     LoadSettings settings = LoadSettings.builder().setBufferSize(text.length() + 1).build();
-    this.events = new Parse(settings).parseString(YamlEscapes.forParser(text)).iterator();
+    this.events =
+        new Parse(settings)
+            .parseString(YamlEscapes.forParser(YamlAnchors.forParser(text)))
+            .iterator();
   }
 
   /** Returns the documents that are not empty. */

@@ -11,7 +11,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 
 /** An inclusive range of port numbers. */
 public record PortRange(long first, long last) {
-  private static final int MAX_PORTS = 1000;
+  private static final int MAX_PORTS = 65_535;
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
   private static final Pattern MAPPING =
       Pattern.compile("(?:(?:(.{0,50}):)?([0-9-]*+):)?([0-9-]++)(?:/([A-Za-z]+))?");
@@ -22,12 +22,11 @@ public record PortRange(long first, long last) {
     if (range.matches()) {
       long first = Long.parseLong(range.group(1));
       long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
-      if (first > 0 && first <= last && last <= 65535 && last - first < MAX_PORTS) {
+      if (first > 0 && first <= last && last <= MAX_PORTS) {
         return new PortRange(first, last);
       }
     }
-    throw location.error(
-        "expected a port from 1 to 65535, or a range of at most " + MAX_PORTS + " ports");
+    throw location.error("expected a port from 1 to 65535, or a range of them");
   }
 
   /** Expands the {@code ports} of a service to the long syntax, with one target port each. */

@@ -100,14 +100,14 @@ public final class ProjectLoader {
                     .replaceFirst("^[_-]+", "")));
   }
 
-  /** Returns the name if it is valid both as a project name and as a label value. */
+  /** Returns the name if Docker accepts it, and it is short enough for a label. */
   public static String checkName(String name) {
-    if (!name.matches("[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?")) {
+    if (!name.matches("[a-z0-9]([a-z0-9_-]{0,60}|[a-z0-9_-]{0,61}[a-z0-9])")) {
       throw new ComposeException(
           "invalid project name '"
               + name
-              + "': use -p with up to 63 lowercase letters and digits, with '-' or '_' between"
-              + " them");
+              + "': use -p with up to 61 lowercase letters, digits, '-' and '_', and start with a"
+              + " letter or digit");
     }
     return name;
   }

@@ -95,7 +95,8 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
 
   private void checkOwner(ProjectObject live) {
     if (live.peer().isEmpty()
-        && !live.text("metadata", "labels", ObjectNames.PROJECT_LABEL).equals(client.project())) {
+        && !live.text("metadata", "labels", ObjectNames.PROJECT_LABEL)
+            .equals(ObjectNames.projectLabel(client.project()))) {
       throw new ComposeException(
           "%s in the namespace %s does not belong to this project; choose another project name with -p"
               .formatted(live.id(), client.namespace()));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
@@ -66,7 +66,6 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
 
   /** Reads the workloads, and increases the revisions of the services to recreate. */
   public ProjectTranslator.LiveState liveState(Set<String> recreated) {
-    Set<String> ready = new HashSet<>();
     Map<String, Long> revisions = new HashMap<>();
     for (ProjectObject workload : list(WORKLOADS)) {
       String revision =
@@ -75,15 +74,11 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
       if (revision.matches("[0-9]{1,18}")) {
         revisions.put(workload.name(), Long.parseLong(revision));
       }
-      if (Stream.of("readyReplicas", "numberReady", "ready")
-          .anyMatch(field -> workload.number("status", field) > 0)) {
-        ready.add(ServiceStatus.templateHash(workload));
-      }
       if (recreated.contains(workload.name())) {
         revisions.merge(workload.name(), 1L, Long::sum);
       }
     }
-    return new ProjectTranslator.LiveState(revisions, ready, list(ObjectKind.SECRET));
+    return new ProjectTranslator.LiveState(revisions, list(ObjectKind.SECRET));
   }
 
   Optional<ProjectObject> find(ProjectObject object) {
@@ -168,6 +163,23 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
         .stream()
         .max(Comparator.comparing(event -> event.string("lastTimestamp", "")))
         .map(event -> event.string("message", "").strip());
+  }
+
+  /** Returns the settings that nodes could not apply to the project's current pods, and why. */
+  public List<String> settingsNotApplied() {
+    Map<String, String> services = new HashMap<>();
+    list(ObjectKind.POD).stream()
+        .filter(pod -> pod.text("metadata", "deletionTimestamp").isEmpty())
+        .forEach(pod -> services.put(pod.text("metadata", "uid"), pod.service()));
+    String selector = CtlApiConnection.urlEncode("reason=" + ComposeMetadata.NOT_APPLIED);
+    return connection
+        .get(ResourceDiscovery.EVENTS.path(namespace()) + "?fieldSelector=" + selector)
+        .objects("items")
+        .stream()
+        .flatMap(event ->
+            Stream.ofNullable(services.get(event.stringOrEmpty("involvedObject", "uid")))
+                .map(service -> service + ": " + event.string("message", "")))
+        .toList();
   }
 
   /**

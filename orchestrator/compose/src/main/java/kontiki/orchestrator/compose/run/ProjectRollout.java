@@ -152,6 +152,7 @@ public final class ProjectRollout {
         status.failedPods().stream()
             .filter(pod -> !onlyStarts || !UnmovedVolumes.mayHave(client, live, pod))
             .forEach(client::delete);
+        status.exitedPods().forEach(client::delete);
         kept = true;
       }
     }

@@ -95,7 +95,22 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
 
   /** Returns whether all replicas of a service that could have kept running have exited with 0. */
   boolean hasExited() {
-    return isJob() && !runsToCompletion() && workload.number("status", "succeeded") >= desired();
+    return isJob()
+        ? !runsToCompletion() && workload.number("status", "succeeded") >= desired()
+        : desired() > 0 && exitedPods().size() >= desired();
+  }
+
+  /** Returns the pods of a Deployment or DaemonSet whose container has exited with 0 for good. */
+  List<ProjectObject> exitedPods() {
+    return pods.stream()
+        .filter(pod ->
+            !pod.text("metadata", "annotations", ComposeMetadata.KEEP_AFTER_EXIT).isEmpty()
+                && pod.text("status", "phase").equals("Running"))
+        .filter(pod ->
+            pod.objects("status", "containerStatuses").stream()
+                .anyMatch(container ->
+                    container.objectOrEmpty("state", "terminated").integer("exitCode", 1) == 0))
+        .toList();
   }
 
   boolean isJob() {
@@ -136,13 +151,14 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
     if (isJob()) {
       return readyPods() + workload.number("status", "succeeded") >= desired();
     }
+    boolean global = workload.kind() == ObjectKind.DAEMON_SET;
     Stream<String> fields =
-        workload.kind() == ObjectKind.DAEMON_SET
-            ? Stream.of("updatedNumberScheduled", "numberAvailable")
-            : Stream.of("replicas", "updatedReplicas", "availableReplicas");
+        global ? Stream.of("updatedNumberScheduled") : Stream.of("replicas", "updatedReplicas");
+    long running = desired() - exitedPods().size();
     return workload.number("status", "observedGeneration")
             >= workload.number("metadata", "generation")
-        && readyPods() >= desired()
+        && readyPods() >= running
+        && workload.number("status", global ? "numberAvailable" : "availableReplicas") == running
         && fields.allMatch(field -> workload.number("status", field) == desired());
   }
 

@@ -95,7 +95,11 @@ public final class ServiceTable {
     return status.workload().objects("spec", "template", "spec", "containers").stream()
         .flatMap(container -> container.objects("ports").stream())
         .filter(port -> port.has("hostPort"))
-        .flatMap(port -> nodes(status).map(node -> format(node, port, "hostPort", "containerPort")))
+        .flatMap(port ->
+            nodes(status)
+                .map(
+                    node -> format(port.string("hostIP", node), port, "hostPort", "containerPort")))
+        .distinct()
         .collect(Collectors.toCollection(ArrayList::new));
   }
 

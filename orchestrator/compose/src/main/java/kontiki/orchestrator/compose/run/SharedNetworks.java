@@ -95,7 +95,7 @@ public record SharedNetworks(ProjectClient client, PrintWriter out, Consumer<Str
             "namespace",
             NAMESPACE,
             "labels",
-            JsonObject.of(LABEL, client.project()));
+            JsonObject.of(LABEL, ObjectNames.projectLabel(client.project())));
     ProjectObject record =
         new ProjectObject(
             ObjectKind.CONFIG_MAP, ObjectKind.CONFIG_MAP.newObject().put("metadata", metadata));
@@ -139,7 +139,9 @@ public record SharedNetworks(ProjectClient client, PrintWriter out, Consumer<Str
                 .forEach(owner ->
                     members.add(
                         new NetworkLinks.Member(
-                            record.text("metadata", "labels", LABEL), owner, services)));
+                            ObjectNames.projectOfLabel(record.text("metadata", "labels", LABEL)),
+                            owner,
+                            services)));
           } catch (TreeSyntaxException e) {
             warnings.accept(
                 "the %s in kube-system is damaged; delete it, and run 'up' for its project: %s"

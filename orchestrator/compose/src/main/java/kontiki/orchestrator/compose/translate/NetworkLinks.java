@@ -154,13 +154,18 @@ public final class NetworkLinks {
         List.of(
             JsonObject.of(
                 "namespaceSelector", selector("kubernetes.io/metadata.name", peer.namespace()),
-                "podSelector", selector(ObjectNames.PROJECT_LABEL, peer.project(), label, "true")));
+                "podSelector",
+                    selector(
+                        ObjectNames.PROJECT_LABEL,
+                        ObjectNames.projectLabel(peer.project()),
+                        label,
+                        "true")));
     JsonObject spec =
         JsonObject.of(
             "podSelector",
             selector(
                 ObjectNames.PROJECT_LABEL,
-                host.project(),
+                ObjectNames.projectLabel(host.project()),
                 ObjectNames.SERVICE_LABEL,
                 service,
                 label,
@@ -219,7 +224,8 @@ public final class NetworkLinks {
         JsonObject.of(
             "name", name,
             "namespace", host.namespace(),
-            "labels", JsonObject.of(ObjectNames.PEER_LABEL, peer.project()),
+            "labels",
+                JsonObject.of(ObjectNames.PEER_LABEL, ObjectNames.projectLabel(peer.project())),
             "ownerReferences", List.of(peer.owner()));
     return new ProjectObject(kind, kind.newObject().put("metadata", metadata).put("spec", spec));
   }

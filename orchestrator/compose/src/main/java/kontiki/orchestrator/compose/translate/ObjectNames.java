@@ -38,7 +38,17 @@ public final class ObjectNames {
   private ObjectNames() {}
 
   public static String namespace(String project) {
-    return project.replace('_', '-');
+    return projectLabel(project).replaceAll("[_.]", "-");
+  }
+
+  /** A label's value cannot end with '_' or '-'. No project's name has the dot that this adds. */
+  public static String projectLabel(String project) {
+    return project.replaceFirst("(?<=[_-])$", ".x");
+  }
+
+  /** The inverse of {@link #projectLabel}. */
+  public static String projectOfLabel(String value) {
+    return value.replaceFirst("\\.x$", "");
   }
 
   /** Returns the name itself if it is an RFC 1035 label, or else a similar one that is. */
@@ -62,7 +72,7 @@ public final class ObjectNames {
     String names = String.join(",", services.stream().map(ObjectNames::dnsLabel).toList());
     return PROJECT_LABEL
         + "="
-        + project
+        + projectLabel(project)
         + (services.isEmpty() ? "" : "," + SERVICE_LABEL + " in (" + names + ")");
   }
 

@@ -2,26 +2,31 @@ package kontiki.orchestrator.compose.translate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import kontiki.base.LinuxSignals;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
 /** Translates a service's namespaces, name resolution and shutdown into a pod spec. */
 final class PodTranslator {
   private static final long DEFAULT_GRACE_SECONDS = 10;
   private static final int MAX_HOSTNAME_LENGTH = 64;
+  private static final String HOST_GATEWAY = "host-gateway";
 
   /** How long a terminating replica keeps serving while the proxies remove its endpoint. */
   private static final long DRAIN_SECONDS = 3;
 
   private PodTranslator() {}
 
-  static JsonObject translate(ServiceContext service, JsonObject container) {
+  /** Returns the pod's spec, and adds to its metadata. */
+  static JsonObject translate(ServiceContext service, JsonObject metadata, JsonObject container) {
     // Service links would set variables such as REDIS_PORT, which applications use themselves.
     JsonObject pod =
         JsonObject.of(
@@ -46,10 +51,48 @@ final class PodTranslator {
       service.diagnostics().warn(runtime, "the cluster needs a RuntimeClass with this name");
     }
     addNamespaces(service, pod);
+    addStopSignal(service.get("stop_signal"), pod, container);
     addNameResolution(service, pod);
+    addHosts(service, metadata.ensureObject("annotations"), pod);
     SecurityTranslator.translate(service, pod, container);
+    LimitTranslator.translate(service, metadata.ensureObject("annotations"), container);
+    TmpfsOptions.annotate(service, metadata.ensureObject("annotations"));
+    addDevices(service, metadata.ensureObject("annotations"), container);
     PlacementTranslator.translate(service, pod);
     return pod;
+  }
+
+  private static void addStopSignal(ComposeNode signal, JsonObject pod, JsonObject container) {
+    if (!signal.text().isEmpty()) {
+      String name =
+          LinuxSignals.name(LinuxSignals.number(signal.text()).orElse(0))
+              .orElseThrow(() -> signal.error("expected a signal such as SIGINT"));
+      container.ensureObject("lifecycle").put("stopSignal", name);
+      pod.put("os", JsonObject.of("name", "linux"));
+    }
+  }
+
+  private static void addDevices(
+      ServiceContext service, JsonObject annotations, JsonObject container) {
+    List<String> lines = new ArrayList<>();
+    for (ComposeNode device : service.get("devices").items()) {
+      String source = device.require("source").text();
+      if (!source.startsWith("/")) {
+        service.diagnostics().refuse(device, "give a path, or reserve a GPU in deploy.resources");
+      } else if (service.options().bindMounts() != ProjectTranslator.BindMounts.LOCAL) {
+        service.diagnostics().warn(device, source + " must exist on the node that runs the pod");
+      }
+      lines.add(
+          String.join(
+              ":",
+              source,
+              device.get("target").text(source),
+              device.get("permissions").text("rwm")));
+    }
+    if (!lines.isEmpty()) {
+      annotations.put(ComposeMetadata.DEVICES, String.join("\n", lines));
+      SecurityTranslator.requireAdmissionOf(ComposeMetadata.DEVICES_CAPABILITY, container);
+    }
   }
 
   private static void addNamespaces(ServiceContext service, JsonObject pod) {
@@ -114,19 +157,25 @@ final class PodTranslator {
           .ensureList("options")
           .add(parts.length == 2 ? option.put("value", parts[1]) : option);
     }
+  }
+
+  private static void addHosts(ServiceContext service, JsonObject annotations, JsonObject pod) {
     Map<String, List<String>> hosts = new TreeMap<>();
     for (ComposeNode host : service.get("extra_hosts").items()) {
       String[] parts = host.text().split("=", 2);
-      if (IpAddresses.isAddress(parts[1]) && Names.dnsSubdomain(parts[0]).isEmpty()) {
-        hosts.computeIfAbsent(parts[1], _ -> new ArrayList<>()).add(parts[0]);
+      String name = parts[0].toLowerCase(Locale.ROOT);
+      if ((IpAddresses.isAddress(parts[1]) || parts[1].equals(HOST_GATEWAY))
+          && Names.dnsSubdomain(name).isEmpty()) {
+        hosts.computeIfAbsent(parts[1], _ -> new ArrayList<>()).add(name);
       } else {
         service
             .diagnostics()
-            .ignore(
-                host,
-                "expected a DNS name and an IP address; replace host-gateway with the host's"
-                    + " address");
+            .ignore(host, "expected a DNS name, and an IP address or host-gateway");
       }
+    }
+    List<String> ofHost = hosts.remove(HOST_GATEWAY);
+    if (ofHost != null) {
+      annotations.put(ComposeMetadata.HOST_GATEWAY, String.join(",", ofHost));
     }
     hosts.forEach((address, names) ->
         pod.ensureList("hostAliases").add(JsonObject.of("ip", address, "hostnames", names)));

@@ -16,6 +16,14 @@ import kontiki.orchestrator.compose.load.PortRange;
 
 /** Translates the ports and DNS names of one service into Services. Not thread-safe. */
 final class PortTranslator {
+  /** Each port of a Service needs rules on every node, and a published one needs a node port. */
+  private static final int MAX_PORTS = 1000;
+
+  /** The ports above those that Linux chooses for outgoing connections. */
+  private static final int FIRST_UNUSED_PORT = 61_000;
+
+  private static final int UNUSED_PORTS = 4536;
+
   private record Port(String protocol, long number) {
     JsonObject toServicePort(long target) {
       return JsonObject.of(
@@ -46,8 +54,17 @@ final class PortTranslator {
     this.serviceOwners = serviceOwners;
   }
 
-  void translate(JsonObject container) {
+  void translate(JsonObject podMetadata, JsonObject container) {
     service.get("ports").items().forEach(port -> addPort(port, container));
+    if (container.objects("ports").stream().anyMatch(port -> port.has("hostIP"))) {
+      podMetadata.ensureObject("labels").put(ComposeMetadata.LOOPBACK_PORTS, "true");
+    }
+    if (published.size() + container.objects("ports").size() > MAX_PORTS) {
+      diagnostics.refuse(
+          service.get("ports"),
+          "a service can publish at most %d ports; publish fewer, or use network_mode: host"
+              .formatted(MAX_PORTS));
+    }
     for (ComposeNode exposed : service.get("expose").items()) {
       String[] parts = exposed.text().toUpperCase(Locale.ROOT).split("/(?=(TCP|UDP|SCTP)$)", 2);
       PortRange range = PortRange.parse(parts[0], exposed.location());
@@ -104,13 +121,20 @@ final class PortTranslator {
       diagnostics.ignore(port, "with network_mode: host, the container listens on the node itself");
     } else if (NetworkPolicyTranslator.isInternal(service)) {
       diagnostics.warn(port, "not published, because the service has only internal networks");
+    } else if (ComposeMetadata.isLoopback(address) && !protocol.equals("SCTP")) {
+      long hostPort = requested.equals("0") ? unusedPort(target) : number;
+      container
+          .ensureList("ports")
+          .add(
+              JsonObject.of("containerPort", target, "hostPort", hostPort, "protocol", protocol)
+                  .put("hostIP", address));
+      if (protocol.equals("TCP")) {
+        privatePorts.add(hostPort + ":" + target);
+      }
     } else if (!address.equals("0.0.0.0") && !address.equals("::")) {
       diagnostics.warn(
           port,
-          "not published, because it is bound to " + address + "; use 'kontiki ctl port-forward'");
-      if (protocol.equals("TCP")) {
-        privatePorts.add(number + ":" + target);
-      }
+          "not published, because it is bound to " + address + "; use 127.0.0.1 or no address");
     } else if (port.get("mode").is("host")) {
       publicTargets.add(new Port(protocol, target));
       diagnostics.ignore(port.get("app_protocol"), "a hostPort has no application protocol");
@@ -126,6 +150,12 @@ final class PortTranslator {
         diagnostics.refuse(port, "port " + number + " is published twice; choose another");
       }
     }
+  }
+
+  /** Docker chooses any free port. This is the same one each time, so that the pod stays. */
+  private long unusedPort(long target) {
+    int start = (service.project().name() + "/" + service.name()).hashCode();
+    return FIRST_UNUSED_PORT + Math.floorMod(start + target, UNUSED_PORTS);
   }
 
   /** A network can bind all ports that have no address of their own, for example to 127.0.0.1. */
@@ -146,12 +176,15 @@ final class PortTranslator {
   private JsonObject internalSpec() {
     ComposeNode mode = service.get("deploy", "endpoint_mode");
     JsonObject spec = new JsonObject();
-    declared.forEach(port -> spec.ensureList("ports").add(port.toServicePort(port.number())));
+    if (declared.size() <= MAX_PORTS) {
+      declared.forEach(port -> spec.ensureList("ports").add(port.toServicePort(port.number())));
+    }
     if (mode.isSet() ? mode.is("vip") : service.isReplicated()) {
-      if (!declared.isEmpty()) {
+      if (spec.has("ports")) {
         return spec;
       }
-      diagnostics.ignore(mode, "list the ports in 'expose' to get a virtual IP");
+      diagnostics.ignore(
+          mode, "list up to " + MAX_PORTS + " ports in 'expose' to get a virtual IP");
     }
     return spec.put("clusterIP", "None").put("publishNotReadyAddresses", !service.isReplicated());
   }

@@ -24,7 +24,7 @@ public record ProjectObject(ObjectKind kind, JsonObject json) {
 
   /** Returns the project that this object connects its namespace to, or an empty string. */
   public String peer() {
-    return text("metadata", "labels", ObjectNames.PEER_LABEL);
+    return ObjectNames.projectOfLabel(text("metadata", "labels", ObjectNames.PEER_LABEL));
   }
 
   /** Gives a Service more DNS names. */

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -35,12 +34,10 @@ public final class ProjectTranslator {
    * What the workloads in the cluster add to a translation.
    *
    * @param revisions a number by workload name, whose change replaces the pods
-   * @param readyTemplates the template hashes of the workloads that have a ready pod
    * @param secrets the project's Secrets, which keep their names while their data is unchanged
    */
-  public record LiveState(
-      Map<String, Long> revisions, Set<String> readyTemplates, List<ProjectObject> secrets) {
-    public static final LiveState NONE = new LiveState(Map.of(), Set.of(), List.of());
+  public record LiveState(Map<String, Long> revisions, List<ProjectObject> secrets) {
+    public static final LiveState NONE = new LiveState(Map.of(), List.of());
   }
 
   /** How the pods get the files of bind mounts. */
@@ -104,19 +101,20 @@ public final class ProjectTranslator {
       ServiceContext service, Map<String, String> serviceOwners, VolumeGroups groups) {
     DockerOnlyValues.report(service);
     JsonObject container = ContainerTranslator.translate(service);
-    JsonObject pod = PodTranslator.translate(service, container);
+    JsonObject metadata = JsonObject.of("labels", NetworkPolicyTranslator.podLabels(service));
+    JsonObject pod = PodTranslator.translate(service, metadata, container);
     VolumeTranslator volumes = new VolumeTranslator(service, pod, container);
     volumes.translate(groups.binds());
     SeLinuxLabels.translate(service, pod);
     PortTranslator ports = new PortTranslator(service, serviceOwners);
-    ports.translate(container);
+    ports.translate(metadata, container);
     List<ProjectObject> supporting = new ArrayList<>(volumes.objects());
     EnvironmentTranslator.translate(service, container, supporting).ifPresent(supporting::add);
     NetworkPolicyTranslator.translate(service, ports.publicPorts()).ifPresent(supporting::add);
     supporting.addAll(ports.services());
     warnOfMissingChecks(service);
     return new ServicePlan(
-        WorkloadTranslator.translate(service, pod, groups, volumes.pvcTemplates()),
+        WorkloadTranslator.translate(service, metadata, pod, groups, volumes.pvcTemplates()),
         supporting,
         volumes.external(),
         ports.privatePorts(),

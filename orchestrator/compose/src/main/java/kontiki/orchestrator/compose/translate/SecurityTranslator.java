@@ -37,6 +37,7 @@ public final class SecurityTranslator {
           .ifPresent(podContext.ensureList("supplementalGroups")::add);
     }
     addSysctls(service, podContext);
+    addDefaultSysctls(service, podContext);
     JsonObject context = new JsonObject();
     addUser(service, context);
     ContainerTranslator.copy(service.get("privileged"), context, "privileged");
@@ -53,6 +54,19 @@ public final class SecurityTranslator {
     container.putUnlessEmpty("securityContext", context);
   }
 
+  /**
+   * Adds a capability and drops it again. The kubelet then knows that admission allows the
+   * capability, but the container does not get it.
+   */
+  static void requireAdmissionOf(String capability, JsonObject container) {
+    JsonObject context = container.ensureObject("securityContext");
+    List<String> added = context.objectOrEmpty("capabilities").strings("add");
+    if (!context.bool("privileged") && !added.contains(capability) && !added.contains("ALL")) {
+      context.ensureObject("capabilities").ensureList("add").add(capability);
+      context.ensureObject("capabilities").ensureList("drop").add(capability);
+    }
+  }
+
   private static void addSysctls(ServiceContext service, JsonObject podContext) {
     service
         .get("sysctls")
@@ -65,7 +79,7 @@ public final class SecurityTranslator {
             return;
           }
           podContext.ensureList("sysctls").add(JsonObject.of("name", name, "value", value.text()));
-          if (!SafeSysctls.NAMES.contains(name)) {
+          if (!SafeSysctls.isSafeForCompose(name)) {
             service
                 .diagnostics()
                 .warn(
@@ -78,13 +92,11 @@ public final class SecurityTranslator {
         });
   }
 
-  static void addDefaultSysctls(ServiceContext service, JsonObject pod) {
+  private static void addDefaultSysctls(ServiceContext service, JsonObject podContext) {
     new TreeMap<>(DEFAULT_SYSCTLS)
         .forEach((name, value) -> {
           if (!service.get("network_mode").is("host") && !service.get("sysctls", name).isSet()) {
-            pod.ensureObject("securityContext")
-                .ensureList("sysctls")
-                .add(JsonObject.of("name", name, "value", value));
+            podContext.ensureList("sysctls").add(JsonObject.of("name", name, "value", value));
           }
         });
   }

@@ -77,7 +77,10 @@ record ServiceContext(
 
   JsonObject labels() {
     return JsonObject.of(
-        ObjectNames.PROJECT_LABEL, project.name(), ObjectNames.SERVICE_LABEL, name());
+        ObjectNames.PROJECT_LABEL,
+        ObjectNames.projectLabel(project.name()),
+        ObjectNames.SERVICE_LABEL,
+        name());
   }
 
   /** Creates an object with the service's labels and one top-level field. */

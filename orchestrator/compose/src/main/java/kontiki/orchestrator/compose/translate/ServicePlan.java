@@ -10,8 +10,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  *
  * @param supporting the objects that must exist before the workload; PVCs may be shared
  * @param external objects that the user must have created
- * @param privatePorts the TCP ports that are not published because of their host address, as
- *     LOCAL:TARGET
+ * @param privatePorts the TCP ports that are published on a loopback address, as LOCAL:TARGET
  * @param attachment what other projects need to know about the service's networks
  */
 public record ServicePlan(

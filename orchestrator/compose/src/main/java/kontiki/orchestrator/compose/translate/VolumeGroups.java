@@ -69,7 +69,9 @@ public final class VolumeGroups {
     if (!group.isEmpty()) {
       String name = ObjectNames.dnsLabel(group.getFirst());
       podLabels.put(LABEL, name);
-      JsonObject labels = JsonObject.of(ObjectNames.PROJECT_LABEL, project.name(), LABEL, name);
+      JsonObject labels =
+          JsonObject.of(
+              ObjectNames.PROJECT_LABEL, ObjectNames.projectLabel(project.name()), LABEL, name);
       pod.ensureObject("affinity")
           .ensureObject("podAffinity")
           .ensureList(PlacementTranslator.REQUIRED)

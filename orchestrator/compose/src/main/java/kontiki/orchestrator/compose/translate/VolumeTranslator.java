@@ -16,7 +16,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.load.ProjectFiles;
-import kontiki.orchestrator.compose.load.ScalarTypes;
 
 /** Adds one service's volumes, secrets and configs to its pod. Not thread-safe. */
 public final class VolumeTranslator {
@@ -66,13 +65,7 @@ public final class VolumeTranslator {
       switch (mount.get("type").text()) {
         case "volume" -> addVolume(mount, target);
         case "bind" -> addBindMount(mount, target);
-        case "tmpfs" -> {
-          ComposeNode mode = mount.get("tmpfs", "mode");
-          if (mode.isSet() && !mode.text().matches("511|1023|0?1?777")) {
-            refuseTmpfsOption(mode, "mode");
-          }
-          addMemory(mount, target, mount.get("tmpfs", "size").text());
-        }
+        case "tmpfs" -> addTmpfs(mount);
         default -> diagnostics.refuse(mount.get("type"), "use volume, bind or tmpfs");
       }
     }
@@ -267,30 +260,11 @@ public final class VolumeTranslator {
   }
 
   private void addTmpfs(ComposeNode key) {
-    List<String> parts = List.of(key.text().split("[:,]", -1));
-    String size = "";
-    boolean readOnly = false;
-    for (String option : parts.subList(1, parts.size())) {
-      String name = option.replaceFirst("=.*", "");
-      if (name.equals("size")) {
-        size = ScalarTypes.bytes(option.replaceFirst("size=?", ""), key.location());
-      } else if (option.equals("ro")) {
-        readOnly = true;
-      } else if (option.matches("suid|dev|[ug]id=.*|\\w*atime")) {
-        diagnostics.warn(key, "the option " + name + " is ignored");
-      } else if (!option.matches("|rw|exec|nosuid|nodev|mode=0?1?777")) {
-        refuseTmpfsOption(key, name);
-      }
-    }
-    JsonObject mount = addMemory(key, parts.getFirst(), size);
-    if (readOnly) {
+    TmpfsOptions tmpfs = TmpfsOptions.of(key);
+    JsonObject mount = addMemory(key, tmpfs.target(), tmpfs.size());
+    if (tmpfs.options().contains("ro")) {
       mount.put("readOnly", true);
     }
-  }
-
-  private void refuseTmpfsOption(ComposeNode key, String name) {
-    diagnostics.refuseUnlessSkipped(
-        key, "tmpfs." + name, "every user can write and run files in an emptyDir volume");
   }
 
   private JsonObject addMemory(ComposeNode key, String target, String size) {

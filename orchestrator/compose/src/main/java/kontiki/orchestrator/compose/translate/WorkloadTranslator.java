@@ -22,6 +22,7 @@ final class WorkloadTranslator {
 
   static ProjectObject translate(
       ServiceContext service,
+      JsonObject metadata,
       JsonObject pod,
       VolumeGroups groups,
       List<ProjectObject> pvcTemplates) {
@@ -38,14 +39,16 @@ final class WorkloadTranslator {
     JsonObject spec =
         kind == ObjectKind.JOB
             ? jobSpec(service, pod, !pvcTemplates.isEmpty())
-            : longRunningSpec(service);
+            : longRunningSpec(
+                service, metadata.objectOrEmpty("labels").has(ComposeMetadata.LOOPBACK_PORTS));
     if (kind == ObjectKind.DEPLOYMENT && !pvcTemplates.isEmpty()) {
       kind = ObjectKind.STATEFUL_SET;
       makeStateful(service, spec, pod, pvcTemplates);
     }
-    JsonObject podLabels = NetworkPolicyTranslator.podLabels(service);
-    JsonObject template =
-        JsonObject.of("metadata", JsonObject.of("labels", podLabels), "spec", pod);
+    JsonObject template = JsonObject.of("metadata", metadata, "spec", pod);
+    if (kind != ObjectKind.JOB) {
+      addRestartPolicy(service, metadata, pod);
+    }
     service.annotate(template, service.get("labels"));
     service.annotate(template, service.get("annotations"));
     Long revision = service.options().live().revisions().get(service.name());
@@ -55,11 +58,9 @@ final class WorkloadTranslator {
           .ensureObject("annotations")
           .put(ObjectNames.REVISION_ANNOTATION, revision.toString());
     }
-    // Earlier releases did not add these. They are no reason to replace a ready pod, which would
-    // lose the files outside its named volumes.
-    if (!service.options().live().readyTemplates().contains(hash(service, template))) {
-      SecurityTranslator.addDefaultSysctls(service, pod);
-      groups.addAffinity(service, pod, podLabels);
+    groups.addAffinity(service, pod, metadata.ensureObject("labels"));
+    if (metadata.objectOrEmpty("annotations").isEmpty()) {
+      metadata.remove("annotations");
     }
     String hash = hash(service, template);
     template
@@ -183,22 +184,40 @@ final class WorkloadTranslator {
     return ContainerTranslator.hasTest(service.get("healthcheck")) ? 0 : MIN_RUNNING_SECONDS;
   }
 
-  private static JsonObject longRunningSpec(ServiceContext service) {
-    Diagnostics diagnostics = service.diagnostics();
+  /**
+   * The pods of a Deployment or DaemonSet must have the policy Always, but a container need not.
+   */
+  private static void addRestartPolicy(
+      ServiceContext service, JsonObject metadata, JsonObject pod) {
     RestartPolicy policy = RestartPolicy.of(service);
-    if (policy.condition() != RestartPolicy.Condition.ALWAYS && service.replicas() > 0) {
-      diagnostics.ignore(
-          policy.key(),
-          "a service that is global or has an update_config is restarted whenever it exits");
-    } else if (policy.condition() == RestartPolicy.Condition.ALWAYS) {
-      diagnostics.ignore(
-          service.get("deploy", "restart_policy", "max_attempts"),
-          "only the condition on-failure limits the retries");
+    ComposeNode attempts = service.get("deploy", "restart_policy", "max_attempts");
+    if (policy.condition() == RestartPolicy.Condition.ALWAYS) {
+      service.diagnostics().ignore(attempts, "only the condition on-failure limits the retries");
+    } else if (service.replicas() > 0) {
+      pod.objects("containers").getFirst().put("restartPolicy", "OnFailure");
+      metadata.ensureObject("annotations").put(ComposeMetadata.KEEP_AFTER_EXIT, "true");
+      if (policy.maxRetries() > 0) {
+        service
+            .diagnostics()
+            .warn(
+                attempts.or(policy.key()),
+                "a service that is global or has an update_config is restarted after every"
+                    + " failure");
+      }
     }
+  }
+
+  private static JsonObject longRunningSpec(ServiceContext service, boolean hasLoopbackPorts) {
+    Diagnostics diagnostics = service.diagnostics();
     ComposeNode update = service.get("deploy", "update_config");
     if (update.get("failure_action").is("continue")) {
       diagnostics.ignore(
           update.get("failure_action"), "a rollout stops at pods that do not become ready");
+    }
+    boolean startsFirst = update.get("order").is("start-first");
+    if (startsFirst && hasLoopbackPorts) {
+      diagnostics.ignore(update.get("order"), "two pods cannot have the same port on 127.0.0.1");
+      startsFirst = false;
     }
     long minReadySeconds =
         Math.max(
@@ -215,22 +234,25 @@ final class WorkloadTranslator {
           service.get("deploy", "replicas").or(service.get("scale")),
           "a global service has one pod on each node");
       // An old revision may show passwords, and a project's users may not delete its revisions.
-      return spec.put("updateStrategy", rollingUpdate(update)).put("revisionHistoryLimit", 0);
+      return spec.put("updateStrategy", rollingUpdate(update, startsFirst))
+          .put("revisionHistoryLimit", 0);
     }
     // A rolling update starts a new pod while the old one is still terminating, so two instances of
     // a database would use the same files.
-    boolean stopsFirst = service.replicas() <= 1 && !update.get("order").is("start-first");
+    boolean stopsFirst = service.replicas() <= 1 && !startsFirst;
     return spec.put("replicas", service.replicas())
         .put("progressDeadlineSeconds", minReadySeconds + PROGRESS_DEADLINE_SECONDS)
-        .put("strategy", stopsFirst ? JsonObject.of("type", "Recreate") : rollingUpdate(update));
+        .put(
+            "strategy",
+            stopsFirst ? JsonObject.of("type", "Recreate") : rollingUpdate(update, startsFirst));
   }
 
-  private static JsonObject rollingUpdate(ComposeNode update) {
+  private static JsonObject rollingUpdate(ComposeNode update, boolean startsFirst) {
     long parallelism = update.get("parallelism").integer(1);
     JsonObject limits =
         JsonObject.of("maxSurge", 0, "maxUnavailable", 0)
             .put(
-                update.get("order").is("start-first") ? "maxSurge" : "maxUnavailable",
+                startsFirst ? "maxSurge" : "maxUnavailable",
                 parallelism == 0 ? "100%" : parallelism);
     return JsonObject.of("type", "RollingUpdate", "rollingUpdate", limits);
   }

@@ -33,6 +33,9 @@ class RareSyntaxTest {
           build: ''                                    | "dockerfile":"Dockerfile"
           build: {no_cache_filter: [test]}             | "no_cache_filter":["test"]
           pre_start: [{command: migrate}]              | "pre_start":[{"command":"migrate"}]
+          x-a: &a.b/c x, user: *a.b/c                  | "user":"x"
+          x-a: &a.b 1, user: "*a.b *c.d"               | "user":"*a.b *c.d"
+          ports: [49152-65535:49152-65535/udp]         | "published":"65535"
           env_file: shared-line.env                    | "environment":{"A":"x","B":"y","C":"z"}
           """)
   void loads(String keys, String expected) throws IOException {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.TestProject;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
@@ -37,7 +36,7 @@ class EnvironmentTranslatorTest {
             "configs: {site: {file: app.env}}");
     var options =
         new ProjectTranslator.Options(
-            BindMounts.COPY, "1Gi", Map.of(), new LiveState(Map.of(), Set.of(), live), false);
+            BindMounts.COPY, "1Gi", Map.of(), new LiveState(Map.of(), live), false);
     return ProjectTranslator.translate(project.load(), options, new Diagnostics()).getFirst();
   }
 

@@ -126,12 +126,10 @@ class ProjectTranslatorTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "ports: ['127.0.0.1:80:80']",
-        "ports: ['127.0.0.1::80']",
         "ports: ['[::1]:80:80']",
         "ports: ['192.0.2.1:80:80']",
-        "ports: [{target: 80, host_ip: 127.0.0.1, mode: host}]",
         "ports: [80], networks: [back]",
+        "ports: ['127.0.0.1:80:80'], networks: [back]",
         "ports: [80], networks: [local]",
         "ports: [80], network_mode: none"
       })
@@ -141,7 +139,7 @@ class ProjectTranslatorTest {
             keys,
             "networks:",
             "  back: {internal: true}",
-            "  local: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}");
+            "  local: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 192.0.2.1}}");
     assertThat(text(plan))
         .contains("NetworkPolicy")
         .doesNotContain("LoadBalancer", "hostPort", "{ports:[{protocol", "from:[]");
@@ -154,9 +152,7 @@ class ProjectTranslatorTest {
       delimiter = '|',
       textBlock =
           """
-          tmpfs: '/t:size=1m,noexec'                                 | tmpfs.noexec
-          tmpfs: '/t:mode=700,uid=5'                                 | tmpfs.mode
-          volumes: [{type: tmpfs, target: /t, tmpfs: {mode: 0700}}]  | tmpfs.mode
+          tmpfs: '/t:size=1m,nr_inodes=5'                            | tmpfs.nr_inodes
           networks: [secret]                                         | driver_opts.encrypted
           networks: [apart] | driver_opts.com.docker.network.bridge.enable_icc
           """)
@@ -180,9 +176,11 @@ class ProjectTranslatorTest {
       strings = {
         "user: postgres",
         "volumes_from: [db]",
+        "devices: [nvidia.com/gpu=all]",
         "network_mode: 'service:db'",
         "security_opt: [seccomp=own.json]",
         "ports: ['80:1', '80:2']",
+        "ports: ['10000-11000:10000-11000/udp']",
         "deploy: {mode: global-job}"
       })
   void refuses(String keys) throws IOException {
@@ -196,8 +194,7 @@ class ProjectTranslatorTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "stop_signal: SIGINT",
-        "sysctls: [net.ipv4.ip_forward=1]",
+        "sysctls: [kernel.msgmax=1]",
         "environment: ['ID={{.Task.Slot}}']",
         "environment: ['ID={{index .Service.Labels \"a\"}}']",
         "environment: ['URL=http://shop_web_1:80']",
@@ -219,7 +216,9 @@ class ProjectTranslatorTest {
           """
           scale: 1                                                     | 0
           restart: no                                                  | 0
-          restart: on-failure, deploy: {mode: global}                  | 1
+          restart: on-failure, deploy: {mode: global}                  | 0
+          restart: "on-failure:3", deploy: {mode: global}              | 1
+          sysctls: [net.ipv4.ip_forward=1], expose: [1-20000]          | 0
           deploy: {resources: {limits: {cpus: 1}}}                     | 0
           restart: unless-stopped                                      | 0
           container_name: My_Web, hostname: a.example                  | 0
@@ -247,6 +246,8 @@ class ProjectTranslatorTest {
           """
           network_mode: host                                  | sysctls
           sysctls: [net.ipv4.ip_unprivileged_port_start=80]   | port_start,value:0
+          ulimits: {nofile: 65536, core: -1}                  | SYS_RESOURCE
+          ulimits: {memlock: -1}, cap_add: [SYS_RESOURCE]     | drop
           scale: 2, ports: [80]                               | externalTrafficPolicy
           """)
   void omitsADefault(String keys, String unexpected) throws IOException {
@@ -272,20 +273,39 @@ class ProjectTranslatorTest {
   }
 
   @Test
-  void keepsTheReadyPodsOfTheFirstRelease() throws IOException {
-    String released = "3bdab19f";
-    project.web(
-        "restart: always, volumes: ['a:/a', 'b:/b'], sysctls: [net.b=1, net.a=1]",
-        "volumes: {a: {}, b: {}}");
-    assertThat(text(translate(new LiveState(Map.of(), Set.of(released), List.of())).getFirst()))
-        .contains("template-hash:" + released, "claimName:a")
-        .doesNotContain("podAffinity", "ping_group_range");
-    assertThat(
-            text(
-                translate(new LiveState(Map.of("web", 1L), Set.of(released), List.of()))
-                    .getFirst()))
-        .contains("claimName:a", "podAffinity", "ping_group_range")
-        .doesNotContain(released);
+  void aProjectNameMayEndWithAnUnderscore() throws IOException {
+    project.write("compose.yaml", "name: shop_\nservices: {web: {image: app}}");
+    assertThat(text(translate(LiveState.NONE).getFirst()))
+        .contains("namespace:shop--x,labels:{compose.kontiki.io/project:shop_.x,");
+    assertThat(ObjectNames.selector("shop_", List.of())).endsWith("=shop_.x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ports: ['127.0.0.1:80:80']",
+        "ports: ['127.0.0.1::80']",
+        "ports: [{target: 80, host_ip: 127.0.0.1, mode: host}]",
+        "ports: ['80:80'], networks: [local]"
+      })
+  void aLoopbackPortIsOnlyOnLoopback(String keys) throws IOException {
+    String local = "{driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}";
+    assertThat(text(web(keys, "networks: {local: " + local + "}")))
+        .containsPattern("hostPort:(80|6\\d{4}),protocol:TCP,hostIP:127.0.0.1")
+        .contains("NetworkPolicy", "loopback-ports:true")
+        .doesNotContain("LoadBalancer", "{ports:[{protocol", "from:[]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "stop_signal: SIGNONE",
+        "ulimits: {files: 1}",
+        "ulimits: {nofile: many}",
+        "ulimits: {nofile: {soft: -1, hard: 5}}"
+      })
+  void rejectsAnInvalidValue(String keys) {
+    assertThatThrownBy(() -> web(keys)).hasMessageStartingWith("compose.yaml:3: ");
   }
 
   @Test

@@ -286,6 +286,9 @@ public final class ProcessTopology {
             .add("--cluster-domain", network.domain())
             .add("--pod-infra-container-image", ImageArchive.PAUSE)
             .add("--cgroup-root", "/" + spec.slot().cgroup() + "/" + node);
+    if (!network.isHostNode()) {
+      arguments.add("--host-gateway-ip", network.address());
+    }
     new KubeletConfigDirectory(spec, node).flags().forEach(arguments::flag);
     String server = url(place.address(), ClusterNetworkDefaults.KUBELET_PORT);
     String probeKubeconfig =
@@ -320,7 +323,9 @@ public final class ProcessTopology {
             .add(
                 "--upstream-dns",
                 network.isHostNode() ? HOST_RESOLV_CONF : layout.nodeResolvConf());
-
+    if (!network.isHostNode()) {
+      arguments.flag("--relay-loopback-ports");
+    }
     // A node that joined with an older release has no node-to-node certificate, and uses its
     // serving certificate.
     boolean hasNodeCertificate = Files.exists(pki.certificate(CertificateSet.NODE, node));
