@@ -171,8 +171,13 @@ final class ComparedCluster implements AutoCloseable {
     }
   }
 
-  /** A log search would otherwise wait for this node. The next reset restores it. */
+  /**
+   * A log search would otherwise wait for this node. Its pods go too, because kubectl reads logs in
+   * a random order until one fails. The next reset restores them.
+   */
   void removeNodeWithoutKubelet() throws Exception {
+    String pods = "/api/v1/namespaces/shop/pods?fieldSelector=spec.nodeName%3Dkn2";
+    admin.delete(pods + "&gracePeriodSeconds=0").ok();
     assertThat(admin.delete("/api/v1/nodes/kn2").code()).isIn(200, 404);
   }
 
