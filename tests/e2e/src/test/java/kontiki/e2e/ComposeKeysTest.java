@@ -25,7 +25,7 @@ class ComposeKeysTest {
       services:
         web:
           <<: *kubia.v1
-          ports: ["127.0.0.1:8082:8080", "127.0.0.1:6443:8080"]
+          ports: ["127.0.0.1:8082:8080", "127.0.0.1:6443:8081"]
           ulimits: {nofile: {soft: 123, hard: 456}, msgqueue: 819201}
           pids_limit: 77
           tmpfs: ["/scratch:mode=750,uid=5,size=1m"]
@@ -110,7 +110,8 @@ class ComposeKeysTest {
             cat /etc/hosts
             """)
         .succeeds(
-            "files +123 +456 .*\\n.*files +123 +456 ",
+            // runc 1.1 can raise the soft limit of open files for a command of exec.
+            "files +123 +456 .*\\n.*files +\\d+ +456 ",
             "CapBnd:\\s+00000000a80425fb",
             "pids 77",
             "/scratch tmpfs .*noexec.*size=1024k,mode=750,uid=5",

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.compose.run;
 
+import kontiki.orchestrator.compose.translate.ObjectNames;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -174,7 +175,7 @@ public record ImageChecker(
 
   /** Includes those that an interrupted command has left. */
   static List<ProjectObject> listPods(ProjectClient client) {
-    return client.list(ObjectKind.POD, LABEL + "=" + client.project());
+    return client.list(ObjectKind.POD, LABEL + "=" + ObjectNames.projectLabel(client.project()));
   }
 
   private Map<String, Check> createPods(Set<Check> checks) {
@@ -268,7 +269,7 @@ public record ImageChecker(
     JsonObject pod = JsonObject.of("apiVersion", "v1", "kind", "Pod");
     pod.ensureObject("metadata")
         .put("name", "image-check-" + UUID.randomUUID())
-        .put("labels", JsonObject.of(LABEL, client.project()));
+        .put("labels", JsonObject.of(LABEL, ObjectNames.projectLabel(client.project())));
     pod.ensureObject("spec")
         .put("nodeName", node)
         .put("containers", List.of(container))

@@ -59,7 +59,18 @@ final class PortTranslator {
     if (container.objects("ports").stream().anyMatch(port -> port.has("hostIP"))) {
       podMetadata.ensureObject("labels").put(ComposeMetadata.LOOPBACK_PORTS, "true");
     }
-    if (published.size() + container.objects("ports").size() > MAX_PORTS) {
+    // Server-side apply identifies a container's ports by these two fields.
+    List<JsonObject> hostPorts = container.objects("ports");
+    if (hostPorts.stream()
+            .map(port -> new Port(port.string("protocol", ""), port.integer("containerPort", 0)))
+            .distinct()
+            .count()
+        < hostPorts.size()) {
+      diagnostics.refuse(
+          service.get("ports"),
+          "a container's port can be published only once on 127.0.0.1 or with mode: host");
+    }
+    if (published.size() + hostPorts.size() > MAX_PORTS) {
       diagnostics.refuse(
           service.get("ports"),
           "a service can publish at most %d ports; publish fewer, or use network_mode: host"

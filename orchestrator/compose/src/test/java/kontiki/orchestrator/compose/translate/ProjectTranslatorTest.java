@@ -180,6 +180,7 @@ class ProjectTranslatorTest {
         "network_mode: 'service:db'",
         "security_opt: [seccomp=own.json]",
         "ports: ['80:1', '80:2']",
+        "ports: ['127.0.0.1:80:1', '127.0.0.1:81:1']",
         "ports: ['10000-11000:10000-11000/udp']",
         "deploy: {mode: global-job}"
       })
