@@ -145,7 +145,7 @@ public final class ClusterFactsReader {
     return plan.workload().json().objectOrEmpty("spec", "template", "spec");
   }
 
-  /** Tells whether the cluster has a node of an architecture, or of any for an empty string. */
+  /** Returns whether the cluster has a node of an architecture, or of any for an empty string. */
   private Predicate<String> architectures() {
     try {
       List<String> all =
