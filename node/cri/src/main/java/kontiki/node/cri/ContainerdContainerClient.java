@@ -22,7 +22,7 @@ import kontiki.node.cri.pb.WaitTaskRequest;
 record ContainerdContainerClient(ManagedChannel channel) {
   void updateSpec(String id, UnaryOperator<byte[]> change) {
     var containers =
-        within(CriClient.QUERY_TIMEOUT_SECONDS, ContainersGrpc.newBlockingStub(channel));
+        within(CriConnection.QUERY_TIMEOUT_SECONDS, ContainersGrpc.newBlockingStub(channel));
     StoredContainer.Spec spec =
         containers
             .get(StoredContainerRequest.newBuilder().setId(id).build())
@@ -48,7 +48,7 @@ record ContainerdContainerClient(ManagedChannel channel) {
   boolean signalAndWait(String id, int signal, long timeoutSeconds) {
     try {
       var _ =
-          within(CriClient.QUERY_TIMEOUT_SECONDS, TasksGrpc.newBlockingStub(channel))
+          within(CriConnection.QUERY_TIMEOUT_SECONDS, TasksGrpc.newBlockingStub(channel))
               .kill(KillTaskRequest.newBuilder().setContainerId(id).setSignal(signal).build());
       var _ =
           within(timeoutSeconds, TasksGrpc.newBlockingStub(channel))
