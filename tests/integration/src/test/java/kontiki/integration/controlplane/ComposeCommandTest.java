@@ -256,7 +256,7 @@ class ComposeCommandTest {
   }
 
   @Test
-  void replicasKeepTheirPvcsAndOnlyNewVolumesReplaceTheStatefulSet() throws IOException {
+  void onlyNewVolumesReplaceAStatefulSet() throws IOException {
     String yaml =
         "services: {db: {image: a, platform: linux/none, restart: always, volumes: [/a]}}";
     String scaled = "--wait-timeout=1 --scale db=2";
