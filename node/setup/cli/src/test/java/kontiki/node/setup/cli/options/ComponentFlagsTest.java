@@ -244,6 +244,8 @@ class ComponentFlagsTest {
             "leader-elect-retry-period",
             "horizontal-pod-autoscaler-sync-period",
             "cluster-dns",
+            "host-gateway-ip",
+            "relay-loopback-ports",
             "upstream-dns");
   }
 
