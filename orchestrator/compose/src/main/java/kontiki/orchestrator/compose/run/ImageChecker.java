@@ -1,6 +1,5 @@
 package kontiki.orchestrator.compose.run;
 
-import kontiki.orchestrator.compose.translate.ObjectNames;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -21,6 +20,7 @@ import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ServicePlan;
 
