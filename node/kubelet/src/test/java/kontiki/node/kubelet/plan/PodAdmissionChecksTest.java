@@ -52,7 +52,7 @@ class PodAdmissionChecksTest {
   })
   void composePodsMaySetMoreSysctls(String name, boolean allowed) {
     PodSpec spec = spec(new PodSecurityContextBuilder().addNewSysctl(name, "1").build());
-    var allowlist = KubeletSettings.DEFAULT.sysctls();
+    var allowlist = KubeletSettings.DEFAULT.pods().sysctls();
     Map<String, String> labels = Map.of(ComposeMetadata.PROJECT, "shop");
     assertThat(PodAdmissionChecks.checkSysctls(pod(spec, labels), allowlist).isEmpty())
         .isEqualTo(allowed);
