@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
-import kontiki.orchestrator.api.patch.ThreeWayPatch.RepeatedKeys;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -110,7 +109,11 @@ final class ApplyCommand extends AbstractCtlCommand {
               CtlApiConnection.JSON,
               annotated);
     } else {
-      after = applyOnClient(session, path, annotated, before);
+      ObjectPatch patch = ObjectPatch.of(original(before), annotated, before);
+      after =
+          patch.isEmpty()
+              ? before
+              : session.patch(path + clientSideQuery(), resource.kind(), patch);
     }
     if (!write.printsObjects()) {
       String outcome =
@@ -118,23 +121,6 @@ final class ApplyCommand extends AbstractCtlCommand {
       write.report(after, serverSide ? "serverside-applied" : outcome);
     }
     return after;
-  }
-
-  private JsonObject applyOnClient(
-      CtlApiConnection session, String path, JsonObject document, JsonObject before) {
-    JsonObject original = original(before);
-    ObjectPatch patch = ObjectPatch.of(original, document, before, RepeatedKeys.MERGE);
-    if (!patch.equals(ObjectPatch.of(original, document, before, RepeatedKeys.REPLACE))) {
-      err()
-          .printf(
-              "Warning: %s has list items with the same key, such as the ports 53/TCP and 53/UDP."
-                  + " A client-side apply can lose or mix them, as in kubectl: check the result,"
-                  + " or apply it with --server-side.%n",
-              ObjectPrinter.name(before));
-    }
-    return patch.isEmpty()
-        ? before
-        : session.patch(path + clientSideQuery(), before.string("kind", ""), patch);
   }
 
   private String clientSideQuery() {

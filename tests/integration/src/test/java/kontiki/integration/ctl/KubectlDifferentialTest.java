@@ -271,49 +271,6 @@ class KubectlDifferentialTest {
     }
   }
 
-  /** Applies each list of ports over each other one. Their merge key is only the number. */
-  @Test
-  void applyTreatsPortsWithTheSameNumberAsKubectlDoes() throws Exception {
-    KubectlRunner.all(); // skips the test if there is no kubectl, which another thread cannot do
-    List<String> lists =
-        List.of(
-            "{53}",
-            "{53, protocol: UDP}",
-            "{53}, {53, protocol: UDP}",
-            "{53, protocol: UDP, name: b}, {53, protocol: TCP, name: a}",
-            "{53, name: a}, {80}, {53, protocol: UDP}",
-            "{80}, {53}, {53, protocol: UDP, name: b}, {53, protocol: SCTP}");
-    String deployment =
-        """
-        ---
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata: {name: from-%d-to-%d}
-        spec:
-          selector: {matchLabels: {app: a}}
-          template: {metadata: {labels: {app: a}}, spec: {containers: [{name: a, image: a, ports: [%s]}]}}
-        """;
-    Path file = directory.resolve("ports.yaml");
-    List<String> apply = List.of("apply", "-f", file.toString());
-    for (int round = 0; round < 3; round++) {
-      StringBuilder manifest = new StringBuilder();
-      for (int from = 0; from < lists.size(); from++) {
-        for (int to = 0; to < lists.size(); to++) {
-          String ports = lists.get(round == 0 ? from : to).replace("{", "{containerPort: ");
-          manifest.append(deployment.formatted(from, to, ports));
-        }
-      }
-      Files.writeString(file, manifest);
-      OutcomeComparison result = compare(new Line("apply", apply, apply), false);
-      assertThat(result).matches(one -> one.sameObjects() && one.sameCode(), "same effect");
-      if (round == 1) {
-        assertThat(result.ctl().err())
-            .contains("from-0-to-2 has list items with the same key")
-            .doesNotContain("from-0-to-1", "from-2-to-2");
-      }
-    }
-  }
-
   @Test
   void bothProgramsPrintAWarningThatIsNotAscii() throws Exception {
     List<String> create = List.of("create", "-f", files + "/warnings.yaml", "--dry-run=server");

@@ -1,9 +1,8 @@
 package kontiki.orchestrator.api.patch;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import kontiki.orchestrator.api.patch.StrategicMergePatch.PatchSchema;
 import kontiki.orchestrator.api.schema.Merge;
 import kontiki.orchestrator.api.schema.Schema;
@@ -19,25 +18,10 @@ import org.jspecify.annotations.Nullable;
  * object stay. Pure, but the result shares values with the modified object.
  */
 public final class ThreeWayPatch {
-  /** How to patch a list in which items share a merge key, such as the ports 53/TCP and 53/UDP. */
-  public enum RepeatedKeys {
-    /**
-     * Sends kubectl's patch. The server merges each change into the first item with its key, and a
-     * deletion removes all items with its key, so the result may differ from the modified object.
-     */
-    MERGE,
-    /** Replaces the list with the modified one. */
-    REPLACE
-  }
-
-  private final RepeatedKeys repeatedKeys;
-
-  public ThreeWayPatch(RepeatedKeys repeatedKeys) {
-    this.repeatedKeys = repeatedKeys;
-  }
+  private ThreeWayPatch() {}
 
   /** Returns a strategic merge patch for this type, or a JSON merge patch if it is null. */
-  public JsonObject create(
+  public static JsonObject create(
       @Nullable StructType type, JsonObject original, JsonObject modified, JsonObject current) {
     return diff(
         type == null ? PatchSchema.UNKNOWN : PatchSchema.of(type),
@@ -47,7 +31,7 @@ public final class ThreeWayPatch {
         current);
   }
 
-  private JsonObject diff(
+  private static JsonObject diff(
       PatchSchema fields, Merge own, JsonObject original, JsonObject modified, JsonObject current) {
     JsonObject patch = new JsonObject();
     modified.forEach((key, value) -> {
@@ -66,7 +50,7 @@ public final class ThreeWayPatch {
           && schema != null
           && merge.patchMerges()) {
         JsonArray before = original.get(key) instanceof JsonArray list ? list : new JsonArray();
-        new ListDiff(this, key, schema, before, wanted, present).addTo(patch);
+        new ListDiff(key, schema, before, wanted, present).addTo(patch);
       } else if (!Json.equal(value, current.get(key))) {
         patch.put(key, value);
       }
@@ -85,12 +69,7 @@ public final class ThreeWayPatch {
 
   /** The three versions of a list whose items are merged by their keys. */
   private record ListDiff(
-      ThreeWayPatch parent,
-      String name,
-      Schema schema,
-      JsonArray original,
-      JsonArray modified,
-      JsonArray current) {
+      String name, Schema schema, JsonArray original, JsonArray modified, JsonArray current) {
     void addTo(JsonObject patch) {
       String mergeKey = schema.merge().patchKey();
       if (mergeKey == null) {
@@ -119,22 +98,35 @@ public final class ThreeWayPatch {
     }
 
     private void addObjectsTo(JsonObject patch, String mergeKey) {
+      List<JsonObject> removed = new ArrayList<>(original.objects());
+      List<JsonObject> unmatched = new ArrayList<>(current.objects());
       JsonArray items = new JsonArray();
-      JsonArray order = keys(modified, mergeKey);
-      Set<@Nullable Object> all = new LinkedHashSet<>();
-      modified.objects().forEach(item -> all.add(item.get(mergeKey)));
-      original.objects().forEach(item -> all.add(item.get(mergeKey)));
-      for (Object key : all) {
-        itemPatches(mergeKey, key)
-            .forEach(item -> items.append(item.deepCopy().put(mergeKey, key)));
+      for (JsonObject wanted : modified.objects()) {
+        Object key = wanted.get(mergeKey);
+        JsonObject before = take(removed, mergeKey, key).orElseGet(JsonObject::new);
+        Optional<JsonObject> present = take(unmatched, mergeKey, key);
+        JsonObject changes =
+            present
+                .map(one ->
+                    diff(PatchSchema.of(schema.element()), schema.merge(), before, wanted, one))
+                .orElse(wanted);
+        if (!changes.isEmpty()) {
+          items.append(changes.deepCopy().put(mergeKey, key));
+        }
       }
+      for (JsonObject gone : removed) {
+        var _ = take(unmatched, mergeKey, gone.get(mergeKey));
+        items.append(
+            JsonObject.of(StrategicMergePatch.DIRECTIVE, "delete", mergeKey, gone.get(mergeKey)));
+      }
+      JsonArray order = keys(modified, mergeKey);
       if (items.isEmpty() && order.equals(keys(current, mergeKey))) {
         return;
       }
-      if (parent.repeatedKeys == RepeatedKeys.REPLACE
-          && (hasDuplicates(order) || hasDuplicates(keys(current, mergeKey)))) {
-        items.clear();
-        items.addAll(modified);
+      if (hasDuplicates(order) || hasDuplicates(keys(current, mergeKey))) {
+        // Ports 53/TCP and 53/UDP have the same key, so a merge would change or delete both.
+        items = JsonArray.copyOf(modified);
+        items.addAll(unmatched);
         items.append(JsonObject.of(StrategicMergePatch.DIRECTIVE, "replace"));
       } else if (!order.isEmpty()) {
         patch.put(StrategicMergePatch.ORDER_PREFIX + name, order);
@@ -143,63 +135,15 @@ public final class ThreeWayPatch {
         patch.put(name, items);
       }
     }
-
-    /** Returns the patches for the items that have one key. */
-    private List<JsonObject> itemPatches(String mergeKey, @Nullable Object key) {
-      List<JsonObject> before = lastFirst(original, mergeKey, key);
-      List<JsonObject> wanted = lastFirst(modified, mergeKey, key);
-      List<JsonObject> present = lastFirst(current, mergeKey, key);
-      if (before.size() == 1 && wanted.size() == 1 && present.size() == 1) {
-        JsonObject changes = diff(before.getFirst(), wanted.getFirst(), present.getFirst());
-        return changes.isEmpty() ? List.of() : List.of(changes);
-      }
-      List<JsonObject> changes = new ArrayList<>();
-      for (int i = 0; i < wanted.size(); i++) {
-        JsonObject item = wanted.get(i);
-        changes.add(i < present.size() ? diff(item, item, present.get(i)) : item);
-      }
-      List<JsonObject> deletions = new ArrayList<>();
-      for (int i = 0; i < before.size(); i++) {
-        if (i >= wanted.size()) {
-          deletions.add(JsonObject.of(StrategicMergePatch.DIRECTIVE, "delete"));
-        } else if (!present.isEmpty()) {
-          deletions.add(diff(before.get(i), wanted.get(i), wanted.get(i)));
-        }
-      }
-      changes.removeIf(JsonObject::isEmpty);
-      deletions.removeIf(JsonObject::isEmpty);
-      if (deletions.isEmpty()) {
-        return changes;
-      }
-      // kubectl puts all changes into the first deletion, even if that deletes the whole item.
-      changes.forEach(change -> overlay(deletions.getFirst(), change));
-      return deletions;
-    }
-
-    private JsonObject diff(JsonObject before, JsonObject wanted, JsonObject present) {
-      return parent.diff(PatchSchema.of(schema.element()), schema.merge(), before, wanted, present);
-    }
   }
 
-  /** Returns the items with this key in the order in which kubectl pairs them up. */
-  private static List<JsonObject> lastFirst(
-      JsonArray items, String mergeKey, @Nullable Object key) {
-    return items.objects().reversed().stream()
-        .filter(item -> Json.equal(key, item.get(mergeKey)))
-        .toList();
-  }
-
-  /** Copies the fields of one patch into another, including the nulls. */
-  private static void overlay(JsonObject target, JsonObject patch) {
-    patch
-        .deepCopy()
-        .forEach((key, value) -> {
-          if (value instanceof JsonObject inner && target.get(key) instanceof JsonObject existing) {
-            overlay(existing, inner);
-          } else {
-            target.put(key, value);
-          }
-        });
+  /** Removes and returns the first item with this key. */
+  private static Optional<JsonObject> take(
+      List<JsonObject> items, String mergeKey, @Nullable Object key) {
+    Optional<JsonObject> found =
+        items.stream().filter(item -> Json.equal(key, item.get(mergeKey))).findFirst();
+    found.ifPresent(items::remove);
+    return found;
   }
 
   private static JsonArray keys(JsonArray items, String mergeKey) {

@@ -5,7 +5,6 @@ import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.patch.PatchException;
 import kontiki.orchestrator.api.patch.StrategicMergePatch;
 import kontiki.orchestrator.api.patch.ThreeWayPatch;
-import kontiki.orchestrator.api.patch.ThreeWayPatch.RepeatedKeys;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -23,17 +22,11 @@ public record ObjectPatch(PatchType type, Object body) {
    * Returns the changes from the original to the modified object, to be applied to the current one.
    * This is a strategic merge patch, except for a custom resource.
    */
-  public static ObjectPatch of(
-      JsonObject original, JsonObject modified, JsonObject current, RepeatedKeys repeatedKeys) {
+  public static ObjectPatch of(JsonObject original, JsonObject modified, JsonObject current) {
     StructType schema = schema(current);
     return new ObjectPatch(
         schema == null ? PatchType.MERGE : PatchType.STRATEGIC,
-        new ThreeWayPatch(repeatedKeys).create(schema, original, modified, current));
-  }
-
-  /** Returns the patch that turns the current object into exactly the modified one. */
-  public static ObjectPatch between(JsonObject current, JsonObject modified) {
-    return of(current, modified, current, RepeatedKeys.REPLACE);
+        ThreeWayPatch.create(schema, original, modified, current));
   }
 
   public boolean isEmpty() {

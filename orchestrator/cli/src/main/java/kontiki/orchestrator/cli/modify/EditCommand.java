@@ -127,7 +127,8 @@ public final class EditCommand extends AbstractCtlCommand {
       return;
     }
     String path = object.path() + "?fieldManager=kontiki-edit&fieldValidation=Strict";
-    JsonObject saved = session.patch(path, object.kind(), ObjectPatch.between(withoutUid, edited));
+    JsonObject saved =
+        session.patch(path, object.kind(), ObjectPatch.of(withoutUid, edited, withoutUid));
     out().println(ObjectPrinter.name(saved) + " edited");
   }
 

@@ -69,7 +69,7 @@ final class SetImageCommand extends AbstractModifyCommand {
             "image", images.get(images.has(EVERY_CONTAINER) ? EVERY_CONTAINER : names.getLast()));
       }
     }
-    ObjectPatch patch = ObjectPatch.between(object.json(), modified);
+    ObjectPatch patch = ObjectPatch.of(object.json(), modified, object.json());
     if (!patch.isEmpty()) {
       write.report(write.patch(session, object, patch), "image updated");
     }
