@@ -13,6 +13,7 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.transport.Headers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -205,10 +206,24 @@ class ApiServerFlagEffectsTest {
         "--requestheader-uid-headers=X-Remote-Uid");
     JsonObject review =
         client
-            .withHeader("x-remote-user", "ann")
+            .withHeader("x-remote-user", Headers.encodeText("Zoë 李"))
             .withHeader("x-remote-uid", "42")
             .post("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}")
             .ok();
     assertThat(review.stringAt("status", "userInfo", "uid")).isEqualTo("42");
+    assertThat(review.stringAt("status", "userInfo", "username")).isEqualTo("Zoë 李");
+  }
+
+  @Test
+  void impersonatedNamesAreUtf8() throws Exception {
+    start();
+    JsonObject review =
+        client
+            .withHeader("impersonate-user", Headers.encodeText("Zoë 李"))
+            .withHeader("impersonate-group", Headers.encodeText("équipe"))
+            .post("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}")
+            .ok();
+    assertThat(review.stringAt("status", "userInfo", "username")).isEqualTo("Zoë 李");
+    assertThat(review.objectAt("status", "userInfo").strings("groups")).contains("équipe");
   }
 }

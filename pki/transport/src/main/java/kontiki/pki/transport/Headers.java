@@ -51,6 +51,13 @@ public final class Headers {
     return new String(value.getBytes(ISO_8859_1), UTF_8);
   }
 
+  /** Returns a copy whose values are decoded as by {@link #decodeText}. */
+  public Headers decoded() {
+    Builder texts = new Builder();
+    forEach((name, value) -> texts.add(name, decodeText(value)));
+    return texts.build();
+  }
+
   public static Builder builder() {
     return new Builder();
   }

@@ -64,15 +64,15 @@ public final class FrontProxy implements AutoCloseable {
   /** Returns a request builder with the user's identity headers set. */
   public static HttpRequest.Builder request(URI url, ApiUserInfo user) {
     HttpRequest.Builder request = HttpRequest.newBuilder(url);
-    request.header("X-Remote-User", user.name());
+    request.header("X-Remote-User", Headers.encodeText(user.name()));
     if (!user.uid().isEmpty()) {
-      request.header("X-Remote-Uid", user.uid());
+      request.header("X-Remote-Uid", Headers.encodeText(user.uid()));
     }
-    user.groups().forEach(group -> request.header("X-Remote-Group", group));
+    user.groups().forEach(group -> request.header("X-Remote-Group", Headers.encodeText(group)));
     user.extra()
         .forEach((key, values) -> {
           String name = URLEncoder.encode(key.toLowerCase(Locale.ROOT), StandardCharsets.UTF_8);
-          values.forEach(value -> request.header("X-Remote-Extra-" + name, value));
+          values.forEach(value -> request.header("X-Remote-Extra-" + name, Headers.encodeText(value)));
         });
     return request;
   }

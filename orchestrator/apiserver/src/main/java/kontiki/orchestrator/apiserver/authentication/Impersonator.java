@@ -75,9 +75,10 @@ public final class Impersonator {
   }
 
   private static Optional<ApiUserInfo> requestedUser(Headers headers) {
-    String name = headers.first("impersonate-user").orElse("");
-    List<String> groups = headers.all("impersonate-group");
-    String uid = headers.first("impersonate-uid").orElse("");
+    String name = Headers.decodeText(headers.first("impersonate-user").orElse(""));
+    List<String> groups =
+        headers.all("impersonate-group").stream().map(Headers::decodeText).toList();
+    String uid = Headers.decodeText(headers.first("impersonate-uid").orElse(""));
     Map<String, List<String>> extra = extra(headers);
     if (!name.isEmpty()) {
       return Optional.of(new ApiUserInfo(name, uid, groups, extra));
@@ -94,7 +95,7 @@ public final class Impersonator {
       String lower = header.toLowerCase(Locale.ROOT);
       if (lower.startsWith(EXTRA)) {
         String key = URLDecoder.decode(lower.substring(EXTRA.length()), StandardCharsets.UTF_8);
-        extra.computeIfAbsent(key, k -> new ArrayList<>()).add(value);
+        extra.computeIfAbsent(key, k -> new ArrayList<>()).add(Headers.decodeText(value));
       }
     });
     return extra;

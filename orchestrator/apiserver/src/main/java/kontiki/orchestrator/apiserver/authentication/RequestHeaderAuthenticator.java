@@ -63,8 +63,7 @@ public final class RequestHeaderAuthenticator {
 
   /** Returns the user named in the headers if a trusted proxy sent the request. */
   Optional<ApiUserInfo> authenticate(List<X509Certificate> chain, Headers headers) {
-    Optional<String> name = first(config.userHeaders(), headers);
-    if (name.isEmpty()
+    if (first(config.userHeaders(), headers).isEmpty()
         || chain.isEmpty()
         || !CertificateAuthenticator.isTrusted(chain, cas.get())) {
       return Optional.empty();
@@ -73,11 +72,12 @@ public final class RequestHeaderAuthenticator {
     if (!config.allowedNames().isEmpty() && !config.allowedNames().contains(proxy)) {
       return Optional.empty();
     }
+    Headers texts = headers.decoded();
     List<String> groups = new ArrayList<>();
-    config.groupHeaders().forEach(header -> groups.addAll(headers.all(header)));
-    return Optional.of(
-        new ApiUserInfo(
-            name.get(), first(config.uidHeaders(), headers).orElse(""), groups, extra(headers)));
+    config.groupHeaders().forEach(header -> groups.addAll(texts.all(header)));
+    String uid = first(config.uidHeaders(), texts).orElse("");
+    return first(config.userHeaders(), texts)
+        .map(name -> new ApiUserInfo(name, uid, groups, extra(texts)));
   }
 
   private static Optional<String> first(List<String> names, Headers headers) {

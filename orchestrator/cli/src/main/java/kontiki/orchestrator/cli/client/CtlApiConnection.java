@@ -130,9 +130,10 @@ public final class CtlApiConnection implements AutoCloseable {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(client.server() + path))
             .timeout(ApiRequest.DEFAULT_TIMEOUT)
-            .headers("Content-Type", JSON, "Accept", JSON, "Impersonate-User", user)
+            .headers("Content-Type", JSON, "Accept", JSON)
+            .header("Impersonate-User", Headers.encodeText(user))
             .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(body)));
-    groups.forEach(group -> request.header("Impersonate-Group", group));
+    groups.forEach(group -> request.header("Impersonate-Group", Headers.encodeText(group)));
     try (ContextClient current = context.withServer(URI.create(client.server()))) {
       HttpResponse<InputStream> response = current.send(request);
       warningHeaders.accept(response.headers().allValues("warning"));
