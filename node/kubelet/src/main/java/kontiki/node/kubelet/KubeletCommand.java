@@ -11,10 +11,8 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import kontiki.node.cri.CriClient;
-import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.kubelet.mount.LinuxMounter;
-import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.settings.ConfigFields;
 import kontiki.node.kubelet.settings.KubeletConfig;
@@ -170,12 +168,7 @@ public final class KubeletCommand implements Callable<Integer> {
     }
     Callable<String> configChange =
         () -> {
-          flags.awaitChange(
-              files,
-              settings,
-              next ->
-                  TopologyManager.checkFit(
-                      next, MachineInfo.read(config(next), VersionResponse.getDefaultInstance())));
+          flags.awaitChange(files, settings, TopologyManager::checkFit);
           return "the configuration has changed: the kubelet must restart to use it";
         };
     ExecutorService waiters = Executors.newVirtualThreadPerTaskExecutor();

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
@@ -35,6 +36,14 @@ public record MachineInfo(
     PodLimits podLimits,
     long memoryBytes,
     long swapBytes) {
+  private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/hugepages");
+
+  /** Returns the bytes of the resource {@code memory}, and of each size of huge pages. */
+  public static Map<String, Long> readMemory() throws IOException {
+    Map<String, Long> memory = new TreeMap<>(HugePages.read(HUGE_PAGES));
+    memory.put("memory", memoryInfo("MemTotal"));
+    return memory;
+  }
 
   /**
    * Reads the host's information. A missing file leaves its field empty.
@@ -52,7 +61,7 @@ public record MachineInfo(
     capacity.put("ephemeral-storage", new Quantity(disk / 1024 + "Ki"));
     capacity.put(
         "pods", new Quantity(Long.toString(config.settings().node().status().podCapacity(cpus))));
-    HugePages.read(Path.of("/sys/kernel/mm/hugepages"))
+    HugePages.read(HUGE_PAGES)
         .forEach((name, bytes) ->
             capacity.put(
                 name,

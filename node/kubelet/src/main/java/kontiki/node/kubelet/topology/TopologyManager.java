@@ -74,24 +74,25 @@ public final class TopologyManager {
             new PodPaths(config.rootDir(), config.logDir()), "placement", Checkpoint.class);
     this.runtime = runtime;
     this.plugins = plugins;
-    this.node = read(config.settings(), machine);
-  }
-
-  /** Throws an IllegalArgumentException if a kubelet could not start with these settings. */
-  public static void checkFit(KubeletSettings settings, MachineInfo machine) throws IOException {
-    var _ = read(settings, machine);
-  }
-
-  private static @Nullable NodeResources read(KubeletSettings settings, MachineInfo machine)
-      throws IOException {
-    if (!settings.resources().topology().isEnabled()) {
-      return null;
-    }
     Map<String, Long> memory = new TreeMap<>();
     machine
         .capacity()
         .forEach((name, amount) -> memory.put(name, amount.getNumericalAmount().longValue()));
     memory.keySet().removeIf(name -> !Placement.isMemory(name));
+    this.node = read(config.settings(), memory);
+  }
+
+  /** Throws an IllegalArgumentException if a kubelet could not start with these settings. */
+  public static void checkFit(KubeletSettings settings) throws IOException {
+    var _ = read(settings, MachineInfo.readMemory());
+  }
+
+  private static @Nullable NodeResources read(KubeletSettings settings, Map<String, Long> memory)
+      throws IOException {
+    if (!settings.resources().topology().isEnabled()) {
+      return null;
+    }
+    long total = memory.getOrDefault("memory", 0L);
     var cpu = settings.resources().reserved().amounts().get("cpu");
     var bytes = settings.resources().reserved().amounts().get("memory");
     return NodeResources.of(
@@ -102,7 +103,7 @@ public final class TopologyManager {
             + settings
                 .resources()
                 .pressure()
-                .hardThreshold(EvictionSignal.MEMORY, machine.memoryBytes()));
+                .hardThreshold(EvictionSignal.MEMORY, total));
   }
 
   public boolean pinsCpus() {

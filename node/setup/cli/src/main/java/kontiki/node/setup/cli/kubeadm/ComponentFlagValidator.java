@@ -13,6 +13,7 @@ import kontiki.kvstore.server.EtcdFlagCheck;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.node.gateway.GatewayCommand;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
+import kontiki.node.kubelet.topology.TopologyManager;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.setup.cli.componentflags.KubernetesFlagPreprocessor;
 import kontiki.node.setup.spec.ComponentArguments;
@@ -79,7 +80,22 @@ public final class ComponentFlagValidator {
    * @throws IllegalArgumentException if the component would not start with these flags
    */
   public static List<String> check(ConfigurableComponent component, List<String> flags) {
-    CommandLine parser = component.parser();
+    return check(component, component.parser(), flags);
+  }
+
+  /** Like {@link #check}, for a kubelet whose settings must also fit this host's hardware. */
+  public static void checkLocalKubelet(List<String> flags) throws IOException {
+    CommandLine parser = ConfigurableComponent.KUBELET.parser();
+    var _ = check(ConfigurableComponent.KUBELET, parser, flags);
+    for (CommandSpec mixin : parser.getCommandSpec().mixins().values()) {
+      if (mixin.userObject() instanceof KubeletConfigFlags options) {
+        TopologyManager.checkFit(options.read(options.loadFiles(), _ -> {}));
+      }
+    }
+  }
+
+  private static List<String> check(
+      ConfigurableComponent component, CommandLine parser, List<String> flags) {
     List<String> warnings = new ArrayList<>();
     KubernetesFlagPreprocessor.install(parser, warnings::add);
     try {

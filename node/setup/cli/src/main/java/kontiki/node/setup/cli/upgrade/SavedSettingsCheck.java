@@ -35,7 +35,11 @@ final class SavedSettingsCheck {
   private static void check(ConfigurableComponent component, List<String> flags)
       throws IOException {
     try {
-      var _ = ComponentFlagValidator.check(component, flags);
+      if (component == ConfigurableComponent.KUBELET) {
+        ComponentFlagValidator.checkLocalKubelet(flags);
+      } else {
+        var _ = ComponentFlagValidator.check(component, flags);
+      }
     } catch (IllegalArgumentException refused) {
       throw new IOException(
           "nothing was restarted, because this release's %s would not start with %s: %s"

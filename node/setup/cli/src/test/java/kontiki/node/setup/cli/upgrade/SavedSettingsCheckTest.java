@@ -50,6 +50,14 @@ class SavedSettingsCheckTest {
   }
 
   @Test
+  void kubeletSettingsThatDoNotFitTheHostStopUpgrade() throws IOException {
+    SavedSettingsCheck.require(cluster("kubelet", "topology-manager-policy=best-effort"));
+    ClusterSpec cluster = cluster("kubelet", "cpu-manager-policy=static", "reserved-cpus=9999");
+    assertThatThrownBy(() -> SavedSettingsCheck.require(cluster))
+        .hasMessageContainingAll("nothing was restarted", "must list only online CPUs");
+  }
+
+  @Test
   void fileOfApiServerStopsUpgrade() throws IOException {
     Path policy =
         Files.writeString(
