@@ -41,7 +41,7 @@ public final class ComponentMetrics {
   }
 
   /** Exports whether the process is the leader. As in Kubernetes, only if it takes a lease. */
-  public void addLeaderElection(ElectedProcess process, ElectedProcess.Settings settings) {
+  public void addLeaderElection(ElectedProcess<?> process, ElectedProcess.Settings settings) {
     if (settings.elect()) {
       registry.add(out ->
           out.gauge(

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,11 +17,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs control loops under leader election: it syncs the informer caches, acquires the lease, and
- * then starts the loops. If the lease is lost, the process exits with an error, because its loops
- * must no longer act. On shutdown it releases the lease, so that another process can take over
- * immediately.
+ * then starts the loops. If the lease is lost, it discards the loops and their informers and begins
+ * again with new ones, so that other components in the process keep running. On shutdown it
+ * releases the lease, so that another process can take over immediately.
+ *
+ * @param <L> the component's loops
  */
-public final class ElectedProcess {
+public final class ElectedProcess<L extends ElectedProcess.Loops> {
   private static final Duration SYNC_LOG_INTERVAL = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(ElectedProcess.class);
 
@@ -52,27 +55,38 @@ public final class ElectedProcess {
 
   private final ApiClient client;
   private final Settings settings;
-  private final Loops loops;
+  private final Function<LeaderTerm, L> factory;
+  private final RandomGenerator random = RandomGenerator.getDefault();
   private final AtomicBoolean stopped = new AtomicBoolean();
-  private volatile boolean leaseLost;
-  private volatile boolean holdsLease;
+  private volatile Candidate candidate;
   private volatile @Nullable LeaderElector elector;
+  private volatile boolean holdsLease;
 
-  public ElectedProcess(ApiClient client, Settings settings, Loops loops) {
+  /**
+   * @param factory creates the loops of one term. They must use only clients that the term
+   *     restricts.
+   */
+  public ElectedProcess(ApiClient client, Settings settings, Function<LeaderTerm, L> factory) {
     this.client = client;
     this.settings = settings;
-    this.loops = loops;
+    this.factory = factory;
+    this.candidate = new Candidate();
+  }
+
+  /** Returns the loops of the current term, which may not have started. */
+  public L loops() {
+    return candidate.loops;
   }
 
   /** Returns the health checks of this process. A standby that waits for the lease is healthy. */
   public Health health() {
     return new Health()
         .live("leaderElection", () -> Optional.ofNullable(elector).flatMap(LeaderElector::problem))
-        .live("loops", loops::stuck)
+        .live("loops", () -> candidate.stuck())
         .ready(
             "informer-sync",
             () -> {
-              List<String> waiting = loops.views().delayingStart();
+              List<String> waiting = loops().views().delayingStart();
               return waiting.isEmpty()
                   ? Optional.empty()
                   : Optional.of("waiting for " + String.join(",", waiting));
@@ -84,55 +98,76 @@ public final class ElectedProcess {
     return holdsLease;
   }
 
-  /**
-   * Runs until the process is shut down.
-   *
-   * @throws IllegalStateException if the lease was lost
-   */
+  /** Runs until the process is shut down. */
   public void run() throws InterruptedException {
     Thread hook = Thread.ofPlatform().name("shutdown").unstarted(this::stop);
     Runtime.getRuntime().addShutdownHook(hook);
+    syncInformers();
+    if (!settings.elect()) {
+      candidate.started();
+      Thread.currentThread().join();
+    }
+    String identity = settings.identity().orElseGet(() -> uniqueIdentity(random));
+    while (runUntilLeaseIsLost(identity)) {
+      LOG.info("lease={} event=restarting-as-standby", settings.lease());
+      candidate = new Candidate();
+      syncInformers();
+    }
+  }
+
+  private void syncInformers() throws InterruptedException {
     client.awaitServer();
     long startNanos = System.nanoTime();
-    loops.views().start();
-    while (!loops.views().awaitReadableKinds(SYNC_LOG_INTERVAL)) {
-      String kinds = String.join(",", loops.views().delayingStart());
+    InformerSet informers = loops().views();
+    informers.start();
+    while (!informers.awaitReadableKinds(SYNC_LOG_INTERVAL)) {
+      String kinds = String.join(",", informers.delayingStart());
       LOG.warn("event=waiting server={} kinds={}", client.server(), kinds);
     }
     LOG.info("event=synced millis={}", (System.nanoTime() - startNanos) / 1_000_000);
-    if (settings.elect()) {
-      runElection();
-    } else {
-      loops.start();
-      Thread.currentThread().join();
-    }
-    if (leaseLost) {
-      throw new IllegalStateException(
-          "the lease " + settings.namespace() + "/" + settings.lease() + " was lost; exiting");
-    }
   }
 
-  private void runElection() {
-    RandomGenerator random = RandomGenerator.getDefault();
-    LeaderElector currentElector =
+  /** Returns false if the election stopped for another reason. */
+  private boolean runUntilLeaseIsLost(String identity) {
+    LeaderElector current =
         new LeaderElector(
             client.resource(Lease.class).inNamespace(settings.namespace()),
             settings.lease(),
-            settings.identity().orElseGet(() -> uniqueIdentity(random)),
+            identity,
             settings.timing(),
-            new Listener(),
+            candidate,
             InstantSource.system(),
             random);
-    elector = currentElector;
+    elector = current;
     if (!stopped.get()) {
-      currentElector.run();
+      current.run();
     }
+    elector = null; // It refers to the old informers, whose memory the new ones need.
+    return candidate.term.isOver() && !stopped.get();
   }
 
-  private final class Listener implements LeaderElector.Listener {
+  private boolean mayWrite() {
+    LeaderElector current = elector;
+    return !settings.elect() || (current != null && current.isOnlyLeader());
+  }
+
+  /** One term and its loops. */
+  private final class Candidate implements LeaderElector.Listener {
+    final LeaderTerm term = new LeaderTerm(ElectedProcess.this::mayWrite);
+    final L loops = factory.apply(term);
+
+    Candidate() {
+      term.onEnd(loops.views()::close);
+      term.onEnd(loops::stop);
+    }
+
+    Optional<String> stuck() {
+      return loops.stuck().filter(_ -> !term.isOver());
+    }
+
     @Override
     public void started() {
-      holdsLease = true;
+      holdsLease = settings.elect();
       if (!stopped.get()) {
         loops.start();
       }
@@ -141,11 +176,10 @@ public final class ElectedProcess {
     @Override
     public void stopped() {
       holdsLease = false;
-      leaseLost = true;
-      loops.stop();
-      LeaderElector currentElector = elector;
-      if (currentElector != null) {
-        currentElector.close();
+      term.end();
+      LeaderElector current = elector;
+      if (current != null) {
+        current.close();
       }
     }
   }
@@ -154,13 +188,12 @@ public final class ElectedProcess {
     if (!stopped.compareAndSet(false, true)) {
       return;
     }
-    loops.stop();
-    LeaderElector currentElector = elector;
-    if (currentElector != null) {
-      currentElector.close();
-      currentElector.release();
+    LeaderElector current = elector;
+    candidate.term.end();
+    if (current != null) {
+      current.close();
+      current.release();
     }
-    loops.views().close();
     client.close();
   }
 

@@ -260,6 +260,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
         LOG.error("informer={} event=step-failed", resource.ref().qualifiedName(), e);
       }
     }
+    close(); // A watch may have opened while the informer was being closed.
   }
 
   /** Runs one step, blocking on the network or for a backoff delay. */

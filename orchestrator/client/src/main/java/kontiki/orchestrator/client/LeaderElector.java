@@ -72,6 +72,10 @@ public final class LeaderElector implements AutoCloseable {
   private @Nullable LeaseSpec observed;
   private Instant observedAt = Instant.MIN;
   private volatile Instant renewedAt = Instant.MIN;
+
+  /** When the last successful attempt began. No standby saw the renewal before that. */
+  private volatile Instant renewalSentAt = Instant.MIN;
+
   private volatile boolean leading;
   private @Nullable Lease held;
   private volatile @Nullable Thread runThread;
@@ -103,10 +107,12 @@ public final class LeaderElector implements AutoCloseable {
    * @return how long to wait before the next attempt
    */
   public synchronized Duration tick() {
+    Instant sentAt = monotonic.instant();
     boolean held = tryAcquireOrRenew();
     Instant now = monotonic.instant();
     if (held) {
       renewedAt = now;
+      renewalSentAt = sentAt;
       if (!leading) {
         leading = true;
         LOG.info("lease={} event=leading identity={}", name, identity);
@@ -125,6 +131,15 @@ public final class LeaderElector implements AutoCloseable {
 
   public synchronized boolean leading() {
     return leading;
+  }
+
+  /**
+   * Returns whether this process leads, and no standby can take over for some time yet: half the
+   * difference between the lease duration and the renew deadline. Never blocks.
+   */
+  boolean isOnlyLeader() {
+    Duration safe = timing.lease().plus(timing.renewDeadline()).dividedBy(2);
+    return leading && monotonic.instant().isBefore(renewalSentAt.plus(safe));
   }
 
   /**

@@ -104,7 +104,9 @@ public final class WorkLoop<K> implements AutoCloseable {
         queue.addAfter(key, requeueAfter.compareTo(MAX_DELAY) < 0 ? requeueAfter : MAX_DELAY);
       }
     } catch (ApiException e) {
-      if (e.isConflict()) {
+      if (closed) {
+        LOG.debug("loop={} key={} event=stopped", name, key);
+      } else if (e.isConflict()) {
         LOG.debug("loop={} key={} event=conflict", name, key);
       } else if ((e.isNotFound() || e.isNamespaceTerminating())
           && queue.failures(key) < STALE_CACHE_RETRIES) {

@@ -61,7 +61,7 @@ class ComponentMetricsTest {
     NoLoops loops =
         new NoLoops(
             new InformerSet(client, new SteppingClock(), new Random(1)), new CountDownLatch(1));
-    ElectedProcess process = new ElectedProcess(client, settings, loops);
+    var process = new ElectedProcess<>(client, settings, _ -> loops);
     ComponentMetrics metrics = new ComponentMetrics();
     metrics.addLeaderElection(process, settings);
     assertThat(metrics.registry().text()).contains("leader_election_master_status{name=\"a\"} 0");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,6 +117,34 @@ class LeaderElectorTest {
     clock.advance(TIMING.lease());
     standby.elector.tick();
     assertThat(standby.leads).isTrue();
+  }
+
+  @Test
+  void pausedLeaderCannotWriteByTheTimeAStandbyTakesOver() {
+    Candidate paused = new Candidate("a");
+    Candidate standby = new Candidate("b");
+    LeaderTerm term = new LeaderTerm(paused.elector::isOnlyLeader);
+    Resource<Lease> restricted =
+        term.restrict(new ApiClient(api)).resource(Lease.class).inNamespace("kube-system");
+    Lease other = new LeaseBuilder().withNewMetadata().withName("other").endMetadata().build();
+    paused.elector.tick();
+    standby.elector.tick();
+    restricted.create(other);
+
+    clock.advance(TIMING.lease().minus(STEP));
+    standby.elector.tick();
+
+    assertThat(standby.leads).isFalse();
+    assertThat(paused.leads).isTrue();
+    assertThatThrownBy(() -> restricted.update(restricted.get("other")))
+        .hasMessageContaining("does not hold the leader lease");
+    paused.elector.tick();
+    assertThat(paused.leads).isFalse();
+    paused.elector.tick();
+    Lease updated = restricted.update(restricted.get("other"));
+    term.end();
+    assertThatThrownBy(() -> restricted.update(updated))
+        .hasMessageContaining("does not hold the leader lease");
   }
 
   @Test

@@ -52,6 +52,11 @@ public abstract class Controller {
     return List.copyOf(loops);
   }
 
+  /** Stops the controller for good. An override closes what else the controller has started. */
+  protected void stop() {
+    loops.forEach(WorkLoop::close);
+  }
+
   /** Adds a work loop. Only the constructor may call this. */
   protected final void addLoop(WorkLoop<?> loop) {
     loops.add(loop);

@@ -64,7 +64,7 @@ import kontiki.pki.ca.SecretCipher;
 
 /** All controllers of a process, sharing one set of informers. */
 public final class ControllerSet implements ElectedProcess.Loops {
-  private final InformerSet informers;
+  private final ControllerSharedInformers cluster;
   private final List<Controller> controllers;
   private final Set<String> disabled = new HashSet<>();
   private final int workers;
@@ -96,7 +96,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
       Consumer<Informer<PartialObjectMetadata>> informerStarter,
       Function<String, ApiClient> accounts) {
     Function<String, ControllerContext> as = accounts.andThen(context::withClient);
-    this.informers = context.cluster().informers();
+    this.cluster = context.cluster();
     this.workers = options.workers();
     ResourceQuotaController quotas =
         new ResourceQuotaController(as.apply("resourcequota-controller"));
@@ -235,7 +235,11 @@ public final class ControllerSet implements ElectedProcess.Loops {
 
   @Override
   public InformerSet views() {
-    return informers;
+    return cluster.informers();
+  }
+
+  ControllerSharedInformers cluster() {
+    return cluster;
   }
 
   @Override
@@ -260,8 +264,6 @@ public final class ControllerSet implements ElectedProcess.Loops {
   @Override
   public void stop() {
     running = false;
-    for (Controller controller : controllers) {
-      controller.loops().forEach(WorkLoop::close);
-    }
+    controllers.forEach(Controller::stop);
   }
 }

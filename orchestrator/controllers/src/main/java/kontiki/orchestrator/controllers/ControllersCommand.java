@@ -21,6 +21,7 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
+import kontiki.orchestrator.client.LeaderTerm;
 import kontiki.orchestrator.client.SecureServingFlags;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
 import kontiki.orchestrator.controllers.certificates.CsrSigningFlags;
@@ -202,42 +203,81 @@ public final class ControllersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ControllerOptions options =
-        new ControllerOptions(
-            new ControllerOptions.Credentials(
-                rootCertificates(),
-                serviceAccountKey == null
-                    ? Optional.empty()
-                    : Optional.of(
-                        LegacyTokenSigner.ofPem(
-                            read(serviceAccountKey, "--service-account-private-key-file"))),
-                signing.options(),
-                tokenCleanUpPeriod),
-            new ControllerOptions.Network(
-                podCidrs.cidrSets(),
-                Optional.ofNullable(clusterDns),
-                clusterDomain,
-                Optional.ofNullable(loadBalancerPool)
-                    .map(LoadBalancerAddressPool::of)
-                    .map(pool -> pool.withDefault(!externalCloudProvider))),
-            Optional.ofNullable(diskClass).filter(name -> !name.isEmpty()),
-            nodeGracePeriod,
-            evictions,
-            autoscaling,
-            workers,
-            terminatedPodThreshold);
+    RootCaBundle certificates = rootCertificates();
+    Optional<LegacyTokenSigner> tokens =
+        serviceAccountKey == null
+            ? Optional.empty()
+            : Optional.of(
+                LegacyTokenSigner.ofPem(
+                    read(serviceAccountKey, "--service-account-private-key-file")));
+    // Invalid flags are reported before a missing kubeconfig.
+    var _ = options(certificates, tokens);
     KubeConfig config = KubeConfig.load(kubeconfig);
     ComponentMetrics metrics = new ComponentMetrics();
     ApiClient client = metrics.instrument(ApiClient.unlimited(config, COMPONENT));
     ApiClient anonymous =
         metrics.instrument(ApiClient.unlimited(config.withoutCredentials(), COMPONENT));
+    ElectedProcess.Settings settings = election.settings(COMPONENT);
+    ElectedProcess<ControllerSet> process =
+        new ElectedProcess<>(
+            client,
+            settings,
+            term -> {
+              term.onEnd(certificates::removeListeners);
+              return newControllers(
+                  term,
+                  term.restrict(client),
+                  term.restrict(anonymous),
+                  options(certificates, tokens));
+            });
+    metrics.addLeaderElection(process, settings);
+    metrics.registry().add(out -> process.loops().writeMetrics(out));
+    Health checks = process.health();
+    Map<String, HttpHandler> handlers = new HashMap<>(metrics.handlers(checks));
+    handlers.put(
+        ObjectMetricsHandler.PATH,
+        new ObjectMetricsHandler(() ->
+            Optional.of(process.loops())
+                .filter(controllers -> objectMetrics && controllers.running())
+                .map(ControllerSet::cluster)));
+    serving.serve(health, checks, COMPONENT, KUBERNETES_PORT, handlers);
+    process.run();
+    return 0;
+  }
+
+  /** Each term needs its own options, because they include the allocated pod CIDRs. */
+  private ControllerOptions options(RootCaBundle certificates, Optional<LegacyTokenSigner> tokens) {
+    return new ControllerOptions(
+        new ControllerOptions.Credentials(
+            certificates, tokens, signing.options(), tokenCleanUpPeriod),
+        new ControllerOptions.Network(
+            podCidrs.cidrSets(),
+            Optional.ofNullable(clusterDns),
+            clusterDomain,
+            Optional.ofNullable(loadBalancerPool)
+                .map(LoadBalancerAddressPool::of)
+                .map(pool -> pool.withDefault(!externalCloudProvider))),
+        Optional.ofNullable(diskClass).filter(name -> !name.isEmpty()),
+        nodeGracePeriod,
+        evictions,
+        autoscaling,
+        workers,
+        terminatedPodThreshold);
+  }
+
+  private ControllerSet newControllers(
+      LeaderTerm term, ApiClient client, ApiClient anonymous, ControllerOptions options) {
     InstantSource clock = InstantSource.system();
     RandomGenerator random = RandomGenerator.getDefault();
     ControllerContext context =
         new ControllerContext(
             client,
             new ControllerSharedInformers(new InformerSet(client, clock, random)),
-            component -> new EventRecorder(client, component, null, clock),
+            component -> {
+              EventRecorder recorder = new EventRecorder(client, component, null, clock);
+              term.onEnd(recorder::close);
+              return recorder;
+            },
             clock,
             random,
             ControllerApiCallBatch.bounded(MAX_CONCURRENT_POD_REQUESTS));
@@ -245,18 +285,7 @@ public final class ControllersCommand implements Callable<Integer> {
         new ServiceAccountClients(client, anonymous, clock, useServiceAccounts);
     ControllerSet controllers = new ControllerSet(context, options, Informer::start, accounts::of);
     controllers.disable(selection.disabled());
-    ElectedProcess.Settings settings = election.settings(COMPONENT);
-    ElectedProcess process = new ElectedProcess(client, settings, controllers);
-    metrics.addLeaderElection(process, settings);
-    metrics.registry().add(controllers::writeMetrics);
-    Health checks = process.health();
-    Map<String, HttpHandler> handlers = new HashMap<>(metrics.handlers(checks));
-    handlers.put(
-        ObjectMetricsHandler.PATH,
-        new ObjectMetricsHandler(context.cluster(), () -> objectMetrics && controllers.running()));
-    serving.serve(health, checks, COMPONENT, KUBERNETES_PORT, handlers);
-    process.run();
-    return 0;
+    return controllers;
   }
 
   private RootCaBundle rootCertificates() throws IOException {

@@ -81,13 +81,21 @@ public final class SchedulerCommand implements Callable<Integer> {
         metrics.instrument(
             ApiClient.unlimited(KubeConfig.load(kubeconfigFile), SchedulerConfiguration.COMPONENT));
     String source = settings.profiles().getFirst().name();
-    EventRecorder events = new EventRecorder(client, source, null, InstantSource.system());
-    SchedulerLoops loops = new SchedulerLoops(client, settings, events);
     ElectedProcess.Settings electionSettings =
         settings.election().orElseGet(() -> election.settings(SchedulerConfiguration.COMPONENT));
-    ElectedProcess process = new ElectedProcess(client, electionSettings, loops);
+    ElectedProcess<SchedulerLoops> process =
+        new ElectedProcess<>(
+            client,
+            electionSettings,
+            term -> {
+              ApiClient restricted = term.restrict(client);
+              EventRecorder events =
+                  new EventRecorder(restricted, source, null, InstantSource.system());
+              term.onEnd(events::close);
+              return new SchedulerLoops(restricted, settings, events);
+            });
     metrics.addLeaderElection(process, electionSettings);
-    metrics.registry().add(loops::writeMetrics);
+    metrics.registry().add(out -> process.loops().writeMetrics(out));
     Health checks = process.health();
     serving.serve(
         health,

@@ -64,6 +64,6 @@ public final class SchedulerLoops implements ElectedProcess.Loops {
     if (running != null) {
       running.interrupt();
     }
-    binder.shutdown();
+    binder.shutdownNow();
   }
 }

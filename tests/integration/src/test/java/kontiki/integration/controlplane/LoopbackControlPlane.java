@@ -110,6 +110,11 @@ public final class LoopbackControlPlane implements AutoCloseable {
     create(ServiceAccount.class, "{metadata: {name: default}}");
   }
 
+  /** Suspends the API server until the result is closed. */
+  AutoCloseable pauseApiServer() throws IOException, InterruptedException {
+    return processes.get(1).pause();
+  }
+
   /** Returns the lines with this text from the logs of all components. */
   List<String> logLinesWith(String text) {
     return processes.stream()

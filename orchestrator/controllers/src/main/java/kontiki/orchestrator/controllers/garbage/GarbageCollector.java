@@ -90,6 +90,12 @@ public final class GarbageCollector extends Controller {
     this.metadataInformers = new MetadataInformers(context, watched, handlers);
   }
 
+  @Override
+  protected void stop() {
+    super.stop();
+    metadataInformers.close();
+  }
+
   private @Nullable Duration refresh() {
     List<Discovery.Served> served = Discovery.all(client);
     Map<String, ResourceRef> found = new HashMap<>();

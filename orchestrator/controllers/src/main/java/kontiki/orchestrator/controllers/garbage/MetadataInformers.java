@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,10 +34,12 @@ final class MetadataInformers {
   private final ControllerContext context;
   private final List<Function<ResourceRef, ResourceHandler<HasMetadata>>> handlers;
   private final Set<String> alreadyWatched;
-  private final Map<ResourceRef, Informer<PartialObjectMetadata>> informers = new LinkedHashMap<>();
+  private final Map<ResourceRef, Informer<PartialObjectMetadata>> informers =
+      new ConcurrentHashMap<>();
 
   private final Map<Informer<?>, Instant> startTimes = new ConcurrentHashMap<>();
   private volatile boolean hasDiscovered;
+  private volatile boolean isClosed;
 
   MetadataInformers(
       ControllerContext context,
@@ -78,7 +79,16 @@ final class MetadataInformers {
     });
     informers.keySet().retainAll(wanted);
     hasDiscovered = true;
+    if (isClosed) {
+      close();
+    }
     return created;
+  }
+
+  /** Closes all informers, also those of a refresh in progress. Any thread may call this. */
+  void close() {
+    isClosed = true;
+    informers.values().forEach(Informer::close);
   }
 
   /** Returns whether some kind has not been listed yet. Any thread may call this. */

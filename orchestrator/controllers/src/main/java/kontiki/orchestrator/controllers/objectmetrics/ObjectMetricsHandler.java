@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
@@ -28,25 +29,24 @@ public final class ObjectMetricsHandler implements HttpHandler {
   private static final Headers TEXT =
       Headers.of("content-type", "text/plain; version=0.0.4; charset=utf-8");
 
-  private final ControllerSharedInformers cluster;
-  private final BooleanSupplier active;
+  private final Supplier<Optional<ControllerSharedInformers>> source;
   private final Semaphore scrapes = new Semaphore(MAX_CONCURRENT_SCRAPES);
 
   /**
-   * @param active whether this process serves the series now; its informers must then be synced
+   * @param source returns synced informers if this process serves the series now
    */
-  public ObjectMetricsHandler(ControllerSharedInformers cluster, BooleanSupplier active) {
-    this.cluster = cluster;
-    this.active = active;
+  public ObjectMetricsHandler(Supplier<Optional<ControllerSharedInformers>> source) {
+    this.source = source;
   }
 
   @Override
   public void handle(HttpExchange exchange) throws IOException {
-    if (!active.getAsBoolean()) {
+    Optional<ControllerSharedInformers> cluster = source.get();
+    if (cluster.isEmpty()) {
       exchange.respond(200, TEXT, new byte[0]);
     } else if (scrapes.tryAcquire()) {
       try {
-        stream(exchange);
+        stream(exchange, cluster.get());
       } finally {
         scrapes.release();
       }
@@ -56,7 +56,8 @@ public final class ObjectMetricsHandler implements HttpHandler {
     }
   }
 
-  private void stream(HttpExchange exchange) throws IOException {
+  private static void stream(HttpExchange exchange, ControllerSharedInformers cluster)
+      throws IOException {
     boolean gzip = exchange.header("accept-encoding").orElse("").contains("gzip");
     OutputStream body = exchange.stream(200, gzip ? TEXT.with("content-encoding", "gzip") : TEXT);
     Writer out =

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 public final class RootCaBundle {
   private static final Logger LOG = LoggerFactory.getLogger(RootCaBundle.class);
 
-  /** How often the file is checked for changes. */
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   private volatile String pem;
@@ -41,6 +40,11 @@ public final class RootCaBundle {
   /** Registers a listener, which runs after each change on the thread that detected it. */
   public void onChange(Runnable listener) {
     listeners.add(listener);
+  }
+
+  /** Forgets all listeners, so that controllers that have stopped can be garbage collected. */
+  public void removeListeners() {
+    listeners.clear();
   }
 
   /** Replaces the bundle and notifies the listeners if it changed. */

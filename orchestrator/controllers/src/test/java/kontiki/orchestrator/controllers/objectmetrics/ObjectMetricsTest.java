@@ -17,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.GZIPInputStream;
@@ -139,7 +140,8 @@ class ObjectMetricsTest {
     try (TlsServer server =
             TlsServer.builder()
                 .listenPlain(new InetSocketAddress("127.0.0.1", 0))
-                .http(new ObjectMetricsHandler(cluster, active::get))
+                .http(
+                    new ObjectMetricsHandler(() -> Optional.of(cluster).filter(_ -> active.get())))
                 .start();
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       URI url = URI.create("http://127.0.0.1:" + server.addresses().getFirst().getPort());
