@@ -66,6 +66,12 @@ public final class KvClient implements AutoCloseable {
     return read(remaining -> kv(remaining).range(request));
   }
 
+  /** Fails with RESOURCE_EXHAUSTED instead of receiving a response that is larger than this. */
+  public RangeResponse range(RangeRequest request, int maxResponseBytes) {
+    return read(
+        remaining -> kv(remaining).withMaxInboundMessageSize(maxResponseBytes).range(request));
+  }
+
   /** Reads the latest value of every key in the range. The read is linearizable. */
   public RangeResponse range(KeyRange range) {
     return range(RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end()).build());

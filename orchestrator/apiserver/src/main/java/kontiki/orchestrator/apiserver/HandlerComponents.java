@@ -180,6 +180,7 @@ final class HandlerComponents {
         new ApiServerAccessLog(requests),
         new FlowControlFilter(flowControl, registry),
         core.requestMemory,
+        core.responseMemory,
         new RequestDispatcher(
             List.of(
                 metricsTargets.routes(kubelets, paths),

@@ -31,6 +31,7 @@ import kontiki.orchestrator.apiserver.limits.NamespaceLimitSource;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
 import kontiki.orchestrator.apiserver.limits.NamespaceLimits.Capacity;
 import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
+import kontiki.orchestrator.apiserver.limits.ResponseMemoryBudget;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
@@ -73,6 +74,7 @@ final class RegistryComponents {
   final SecretHistoryWindow secretHistory;
   final BootstrapTokenEncryption bootstrapTokens;
   final RequestMemoryBudget requestMemory;
+  final ResponseMemoryBudget responseMemory;
   final ResourceRegistry registry;
   final PolicyTypeCheckController typeCheckController;
   final CrdController crdController;
@@ -142,6 +144,7 @@ final class RegistryComponents {
     MemoryBudget memory = new MemoryBudget(heapBytes);
     this.limiter = new NamespaceLimiter(limits, feed, memory, clock);
     this.requestMemory = new RequestMemoryBudget(memory);
+    this.responseMemory = new ResponseMemoryBudget(memory, feed::obsoleteBytes);
     this.secretHistory = new SecretHistoryWindow(feed::revision, clock);
     this.registry =
         new ResourceRegistry(

@@ -16,6 +16,8 @@ import java.util.function.BiConsumer;
 public final class Headers {
   private static final Headers EMPTY = new Headers(List.of());
 
+  private static final int STRING_BYTES = 48;
+
   /** Alternating names and values. */
   private final List<String> fields;
 
@@ -81,6 +83,15 @@ public final class Headers {
       }
     }
     return values;
+  }
+
+  /** Estimates the memory of the names and values. */
+  int memoryBytes() {
+    int bytes = 0;
+    for (String field : fields) {
+      bytes += STRING_BYTES + field.length();
+    }
+    return bytes;
   }
 
   public boolean contains(String name) {

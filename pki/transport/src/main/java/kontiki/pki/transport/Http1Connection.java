@@ -253,7 +253,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof IdleStateEvent && current == null) {
+    if (event instanceof IdleStateEvent && (current == null || current.isUnread())) {
       closeNow();
     }
   }

@@ -37,6 +37,7 @@ final class Http1Exchange implements HttpServerExchangeTransport {
   private boolean requestEnded;
   private boolean continueSent;
   private boolean responseEnded;
+  private boolean responseSent;
   private boolean handlerDone;
   private boolean closed;
   private @Nullable HttpRequestBodyStream upgradedInput;
@@ -82,7 +83,12 @@ final class Http1Exchange implements HttpServerExchangeTransport {
 
   /** Returns whether there is nothing more to receive, send or run. */
   boolean isFinished() {
-    return handlerDone && responseEnded && (requestEnded || !keepAlive);
+    return handlerDone && responseSent && (requestEnded || !keepAlive);
+  }
+
+  /** Returns whether the handler is done, but the client has not read the whole response. */
+  boolean isUnread() {
+    return handlerDone && responseEnded && !responseSent;
   }
 
   /** Handles a chunk of the request body. */
@@ -197,9 +203,7 @@ final class Http1Exchange implements HttpServerExchangeTransport {
     }
     var _ = connection.context().write(response);
     if (end) {
-      var last = connection.context().write(LastHttpContent.EMPTY_LAST_CONTENT);
-      assert last != null;
-      endResponse();
+      endResponse(connection.context().write(LastHttpContent.EMPTY_LAST_CONTENT));
     }
   }
 
@@ -217,7 +221,7 @@ final class Http1Exchange implements HttpServerExchangeTransport {
     ChannelFuture sent = connection.context().write(wrapContent(data, end));
     var _ = sent.addListener(done -> written.run());
     if (end) {
-      endResponse();
+      endResponse(sent);
     }
   }
 
@@ -228,15 +232,22 @@ final class Http1Exchange implements HttpServerExchangeTransport {
     return end ? new DefaultLastHttpContent(data) : new DefaultHttpContent(data);
   }
 
-  private void endResponse() {
+  /** The next request must wait, so that a client cannot pile up responses that it never reads. */
+  private void endResponse(ChannelFuture lastWrite) {
     responseEnded = true;
-    finishIfDone();
+    var _ =
+        lastWrite.addListener(_ -> {
+          responseSent = true;
+          if (!closed) {
+            finishIfDone();
+          }
+        });
   }
 
   private void finishIfDone() {
     if (isFinished()) {
       connection.onExchangeFinished(this);
-    } else if (handlerDone && responseEnded) {
+    } else if (handlerDone && responseSent) {
       connection.awaitRequestEnd();
     }
   }

@@ -167,7 +167,13 @@ final class Http2Exchange
 
   @Override
   public void abort() {
-    connection.queue().add(() -> connection.reset(stream, Http2Error.INTERNAL_ERROR));
+    connection
+        .queue()
+        .add(() -> {
+          connection.reset(stream, Http2Error.INTERNAL_ERROR);
+          // Otherwise the stream would keep its data until the client has read the reset.
+          stream.close();
+        });
   }
 
   @Override

@@ -248,6 +248,17 @@ public final class HttpExchange {
     transport.abort();
   }
 
+  /** Estimates the memory of the request's target and headers. */
+  public int headBytes() {
+    return request.target.length() + request.headers.memoryBytes();
+  }
+
+  /** Returns for how long the client has read none of the data that is waiting for it. */
+  public Duration unreadFor() {
+    ResponseBody sent = response;
+    return sent == null ? Duration.ZERO : sent.unreadFor();
+  }
+
   public boolean responseBegun() {
     return responseStarted;
   }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The response body as the handler writes it. Data is buffered until {@link #flush} or until {@link
  * #CHUNK} bytes have accumulated. Once about {@link #MAX_UNSENT} bytes are pending for a slow
  * reader, writes block until half of them are sent, so that the writer is not woken for every
- * chunk. Writes fail with an IOException after the peer disconnects.
+ * chunk. Writes fail with an IOException after the peer disconnects, or {@link ResponseBufferLimit}
+ * aborts the response.
  *
  * <p>Thread-safe; the bytes of one call are not interleaved with another thread's.
  */
@@ -32,6 +33,9 @@ public final class ResponseBody extends OutputStream {
   /** The initial capacity of a chunk when no more data is known to follow. */
   private static final int MIN_CAPACITY = 256;
 
+  /** What a queued chunk counts besides its capacity. It keeps the heap for tiny chunks small. */
+  private static final int CHUNK_OVERHEAD_BYTES = 2 << 10;
+
   private final HttpServerExchangeTransport transport;
   private final ByteBufAllocator allocator;
   private final Duration writeTimeout;
@@ -40,6 +44,11 @@ public final class ResponseBody extends OutputStream {
   private @Nullable ByteBuf buffered;
   private int firstCapacity = MIN_CAPACITY;
   private long unsent;
+  private long unsentMemoryBytes;
+
+  /** When the client last read, or data began to wait for it; 0 if none is waiting. */
+  private volatile long waitingSinceNanos;
+
   private boolean full;
   private boolean ended;
   private @Nullable IOException failure;
@@ -163,9 +172,15 @@ public final class ResponseBody extends OutputStream {
     lock.lock();
     try {
       ended = true;
+      waitingSinceNanos = System.nanoTime();
     } finally {
       lock.unlock();
     }
+  }
+
+  Duration unreadFor() {
+    long since = waitingSinceNanos;
+    return since == 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
   }
 
   /** Fails pending and later writes after the peer has disconnected. */
@@ -233,15 +248,28 @@ public final class ResponseBody extends OutputStream {
 
   private void send(ByteBuf data, boolean end) {
     int size = data.readableBytes();
+    int memoryBytes = data.capacity() + CHUNK_OVERHEAD_BYTES;
+    if (unsent == 0) {
+      waitingSinceNanos = System.nanoTime();
+    }
     unsent += size;
+    unsentMemoryBytes += memoryBytes;
     ended |= end;
-    transport.writeBody(data, end, () -> onSent(size));
+    if (unsentMemoryBytes > ResponseBufferLimit.MAX_UNCOUNTED_BYTES) {
+      ResponseBufferLimit.OF_PROCESS.grew(transport, unsentMemoryBytes);
+    }
+    transport.writeBody(data, end, () -> onSent(size, memoryBytes));
   }
 
-  private void onSent(int size) {
+  private void onSent(int size, int memoryBytes) {
     lock.lock();
     try {
       unsent -= size;
+      waitingSinceNanos = unsent == 0 ? 0 : System.nanoTime();
+      if (unsentMemoryBytes > ResponseBufferLimit.MAX_UNCOUNTED_BYTES) {
+        ResponseBufferLimit.OF_PROCESS.shrank(transport, unsentMemoryBytes - memoryBytes);
+      }
+      unsentMemoryBytes -= memoryBytes;
       if (full && unsent <= MAX_UNSENT - LEAST_READ) {
         full = false;
         writable.signalAll();

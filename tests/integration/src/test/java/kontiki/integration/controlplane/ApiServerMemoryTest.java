@@ -1,6 +1,7 @@
 package kontiki.integration.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static kontiki.integration.controlplane.SizedRequestGenerator.PAST_VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -9,32 +10,42 @@ import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import kontiki.integration.controlplane.UnreadRequests.Burst;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Sends generated requests to an API server with a heap of 256 MiB. It must respond to each, and a
@@ -44,10 +55,17 @@ class ApiServerMemoryTest {
   private static final int CLIENTS = 12;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<Integer> EXPECTED_CODES =
-      List.of(200, 201, 400, 403, 404, 406, 409, 413, 422, 429, 507);
+      List.of(200, 201, 400, 403, 404, 406, 409, 410, 413, 422, 429, 507);
+
+  private static final int REQUESTS_PER_BURST = 40;
+  private static final Pattern REFUSAL = Pattern.compile("TooManyRequests|NotFound");
+
+  /** In place of a status code: the server aborted a list, whose objects had changed too much. */
+  private static final int ABORTED = 0;
 
   private final long seed = Long.getLong("seed", 1);
-  private final Map<Integer, Integer> countByCode = new ConcurrentSkipListMap<>();
+  private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -66,24 +84,143 @@ class ApiServerMemoryTest {
                   () -> {
                     var generator =
                         new SizedRequestGenerator(new Random(seed * CLIENTS + i), "n" + i);
-                    var client = new Client(https, plane.client.server());
-                    while (System.nanoTime() - endNanos < 0) {
-                      countByCode.merge(client.check(generator.next()), 1, Integer::sum);
-                    }
+                    sendUntil(endNanos, generator, plane, https);
                     return true;
                   })
               .toList();
 
       List<Future<Boolean>> results = threads.invokeAll(clients);
 
-      assertThat(plane.logLinesWith("OutOfMemoryError")).isEmpty();
+      System.out.println("responses=" + counts);
+      failures.forEach(System.out::println);
+      assertThat(plane.logLinesWith("MemoryError")).isEmpty();
       for (Future<Boolean> client : results) {
         assertThat(client.get()).isTrue();
       }
 
-      System.out.println("responses=" + countByCode);
-      assertThat(countByCode).containsKey(201);
+      assertThat(failures).isEmpty();
+      assertThat(counts).containsKey("201");
       assertThat(plane.client.get("/readyz")).asString(UTF_8).isEqualTo("ok");
+    }
+  }
+
+  /** Leaves each burst of reads unread while it sends some other requests. */
+  private void sendUntil(
+      long endNanos, SizedRequestGenerator generator, LoopbackControlPlane plane, HttpsClient https)
+      throws IOException, InterruptedException {
+    var client = new Client(https, plane.client.server());
+    TlsIdentity identity = TestClient.admin(plane.pki);
+    for (int round = 0; System.nanoTime() - endNanos < 0; round++) {
+      Burst burst = generator.nextBurst();
+      try (var unread =
+          round % 5 == 4
+              ? UnreadRequests.overHttp1(identity, client.server, burst)
+              : UnreadRequests.overHttp2(identity, client.server, burst)) {
+        assertThat(unread.refusals).allMatch(REFUSAL.asPredicate());
+        counts.merge("unread", burst.count(), Integer::sum);
+        counts.merge("unread-refused", unread.refusals.size(), Integer::sum);
+        for (int i = 0; i < REQUESTS_PER_BURST && System.nanoTime() - endNanos < 0; i++) {
+          int code = client.check(generator.next());
+          counts.merge(code == ABORTED ? "aborted" : Integer.toString(code), 1, Integer::sum);
+        }
+      } catch (AssertionError e) {
+        // A long run goes on, and reports all unexpected responses at its end.
+        failures.add(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /** Each burst would need more than the heap, or than the direct memory, which is as large. */
+  @ParameterizedTest
+  @CsvSource({
+    "/api/v1/namespaces/n0/configmaps/o0, application/json, 400",
+    "/api/v1/configmaps, application/yaml, 200",
+    "/api/v1/configmaps?watch=1, application/vnd.kubernetes.protobuf, 300",
+    "/api/v1/configmaps?watch=1, application/json, 500",
+    "/api/v1/configmaps?resourceVersionMatch=Exact&resourceVersion=PAST, application/json, 50"
+  })
+  void servesOthersWhileClientsDoNotRead(
+      String path, String accept, int count, @TempDir Path directory) throws Exception {
+    try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
+        HttpsClient https = HttpsClient.create(TestClient.admin(plane.pki))) {
+      plane.startApiServer();
+      createNamespacesAndCrd(plane);
+      var client = new Client(https, plane.client.server());
+      for (int i = 0; i < CLIENTS; i++) {
+        assertThat(client.check(createConfigMap(i))).isEqualTo(201);
+      }
+      String past = client.version(createConfigMap(CLIENTS - 1).object);
+      for (int i = 3; i < CLIENTS; i++) {
+        assertThat(client.check(delete(createConfigMap(i)))).isEqualTo(200);
+      }
+      TlsIdentity identity = TestClient.admin(plane.pki);
+      var first = new Burst("first", path.replace(PAST_VERSION, past), accept, count);
+      var second = new Burst("second", first.path(), accept, count);
+      var controller = new Burst("system:kube-scheduler", "/api/v1/configmaps?watch=1", "*/*", 1);
+
+      try (var _ = UnreadRequests.overHttp1(identity, client.server, first);
+          var a = UnreadRequests.overHttp2(identity, client.server, first);
+          var b = UnreadRequests.overHttp2(identity, client.server, second);
+          var own = UnreadRequests.overHttp2(identity, client.server, controller)) {
+        assertThat(List.of(a, b))
+            .flatMap(each -> each.refusals)
+            .allMatch(text -> text.toString().contains("TooManyRequests"));
+        assertThat(own.refusals).isEmpty();
+        assertThat(client.version(createConfigMap(0).object)).isNotEmpty();
+        assertThat(client.check(delete(createConfigMap(0)))).isEqualTo(200);
+      } finally {
+        assertThat(plane.logLinesWith("MemoryError")).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void refusesTheWatchesOfOneUserBeforeTheyFillTheHeap(@TempDir Path directory) throws Exception {
+    try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty())) {
+      plane.startApiServer();
+      TlsIdentity identity = TestClient.admin(plane.pki);
+      String server = plane.client.server();
+      String path = "/api/v1/secrets?watch=1";
+      try (var many = UnreadRequests.overHttp2(identity, server, new Burst("a", path, "*/*", 900));
+          var few = UnreadRequests.overHttp2(identity, server, new Burst("b", path, "*/*", 100));
+          var own =
+              UnreadRequests.overHttp2(
+                  identity, server, new Burst("system:kube-scheduler", path, "*/*", 900))) {
+        assertThat(many.refusals)
+            .hasSizeBetween(400, 600)
+            .allMatch(text -> text.contains("no memory for more watches"));
+        assertThat(few.refusals).isEmpty();
+        assertThat(own.refusals).isEmpty();
+      }
+      FederationCluster.await(
+          "the watches to close",
+          () -> {
+            try (var again =
+                UnreadRequests.overHttp2(identity, server, new Burst("a", path, "*/*", 100))) {
+              return again.refusals.isEmpty();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PATTERNS, 10", "VERSIONS, 250"})
+  void refusesCrdsBeforeTheirCompiledFormsFillTheHeap(
+      CompiledObjects shape, int parts, @TempDir Path directory) throws Exception {
+    try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
+        HttpsClient https = HttpsClient.create(TestClient.admin(plane.pki))) {
+      plane.startApiServer();
+      var client = new Client(https, plane.client.server());
+      List<Integer> codes = new ArrayList<>();
+      for (int i = 0; i < 40 && !codes.contains(507); i++) {
+        codes.add(client.check(shape.create("c" + i, parts)));
+      }
+      assertThat(codes).containsOnly(201, 507);
+      assertThat(plane.client.get("/openapi/v2")).isNotEmpty();
+      assertThat(client.check(delete(shape.create("c0", parts)))).isEqualTo(200);
+      assertThat(plane.logLinesWith("MemoryError")).isEmpty();
     }
   }
 
@@ -158,6 +295,22 @@ class ApiServerMemoryTest {
         "POST", notes, notes + "/o" + number, "application/json", note.getBytes(UTF_8));
   }
 
+  private static SizedRequestGenerator.Request createConfigMap(int number) {
+    String maps = "/api/v1/namespaces/n%d/configmaps".formatted(number);
+    String map =
+        """
+        {"metadata": {"name": "o%d"}, "data": {"a": "%s"}}
+        """
+            .formatted(number, "a".repeat(1_000_000));
+    return new SizedRequestGenerator.Request(
+        "POST", maps, maps + "/o" + number, "application/json", map.getBytes(UTF_8));
+  }
+
+  private static SizedRequestGenerator.Request delete(SizedRequestGenerator.Request create) {
+    return new SizedRequestGenerator.Request(
+        "DELETE", create.object, create.object, "application/json", new byte[0]);
+  }
+
   private static SizedRequestGenerator.Request listNotes(String mediaType) {
     return new SizedRequestGenerator.Request(
         "GET", "/apis/example.com/v1/notes", "/api/v1/namespaces/n0", mediaType, new byte[0]);
@@ -190,13 +343,18 @@ class ApiServerMemoryTest {
         "the CRD", () -> plane.client.get("/apis/example.com/v1/notes").length > 0);
   }
 
-  private record Client(HttpsClient https, String server) {
+  private record Client(HttpsClient https, String server, List<String> seenVersions) {
+    Client(HttpsClient https, String server) {
+      this(https, server, new ArrayList<>(List.of("1")));
+    }
+
     /** Returns the response's status code. */
     int check(SizedRequestGenerator.Request request) throws IOException, InterruptedException {
-      String before = resourceVersion(request.object);
+      String before = version(request.object);
+      String past = seenVersions.get(seenVersions.size() * 9 / 10);
       HttpResponse<InputStream> response =
           https.send(
-              newRequest(request.path)
+              newRequest(request.path.replace(PAST_VERSION, past))
                   .header(
                       request.method.equals("GET") ? "accept" : "content-type", request.mediaType)
                   .method(request.method, HttpRequest.BodyPublishers.ofByteArray(request.body))
@@ -205,27 +363,40 @@ class ApiServerMemoryTest {
       try (InputStream body = response.body()) {
         start = new String(body.readNBytes(500), UTF_8);
         body.transferTo(OutputStream.nullOutputStream());
+      } catch (IOException e) {
+        assertThat(request.method).as("%s failed with %s", request, e).isEqualTo("GET");
+        return ABORTED;
       }
       assertThat(response.statusCode()).as("%s got %s", request, start).isIn(EXPECTED_CODES);
       if (response.statusCode() >= 400) {
-        assertThat(resourceVersion(request.object))
+        // A CRD disappears some time after its deletion.
+        assertThat(version(request.object))
             .as("%s got %s", request, start)
-            .isEqualTo(before);
+            .isIn(before, before.startsWith("deleted") ? "" : before);
       }
       return response.statusCode();
     }
 
-    /** Returns an empty string if the object does not exist. */
-    private String resourceVersion(String path) throws IOException, InterruptedException {
+    /**
+     * Returns the resource version, or an empty string if the object does not exist. The server
+     * itself writes the status of CRDs and policies, so for them it returns the generation.
+     */
+    private String version(String path) throws IOException, InterruptedException {
       HttpResponse<byte[]> response =
           https.send(newRequest(path).build(), HttpResponse.BodyHandlers.ofByteArray());
       assertThat(response.statusCode())
           .as(() -> path + " got " + new String(response.body(), UTF_8))
           .isIn(200, 404);
-      return response.statusCode() == 404
-          ? ""
-          : Json.parseObject(response.body(), JsonLimits.TRUSTED)
-              .stringOrEmpty("metadata", "resourceVersion");
+      if (response.statusCode() == 404) {
+        return "";
+      }
+      JsonObject metadata =
+          Json.parseObject(response.body(), JsonLimits.TRUSTED).objectOrEmpty("metadata");
+      if (path.contains("/namespaces/")) {
+        seenVersions.add(metadata.string("resourceVersion", ""));
+        return seenVersions.getLast();
+      }
+      return (metadata.has("deletionTimestamp") ? "deleted " : "") + metadata.get("generation");
     }
 
     private HttpRequest.Builder newRequest(String path) {

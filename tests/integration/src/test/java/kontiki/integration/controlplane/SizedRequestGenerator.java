@@ -15,6 +15,10 @@ import kontiki.orchestrator.api.wire.KubernetesProtobuf;
  */
 final class SizedRequestGenerator {
   private static final String JSON = "application/json";
+
+  /** Stands for a resource version that the client has seen earlier. */
+  static final String PAST_VERSION = "PAST";
+
   private static final int NAMES = 12;
   private static final List<Kind> KINDS =
       List.of(
@@ -24,6 +28,10 @@ final class SizedRequestGenerator {
           new Kind("example.com/v1", "Note", "notes"));
 
   private record Kind(String apiVersion, String name, String plural) {
+    String root() {
+      return (apiVersion.contains("/") ? "/apis/" : "/api/") + apiVersion;
+    }
+
     boolean hasProtobuf() {
       return KubernetesProtobuf.supports(apiVersion, name);
     }
@@ -60,9 +68,47 @@ final class SizedRequestGenerator {
     this.namespace = namespace;
   }
 
-  Request next() {
+  /** Returns reads that the client will leave unread. */
+  UnreadRequests.Burst nextBurst() {
     Kind kind = pick(KINDS);
-    String root = (kind.apiVersion.contains("/") ? "/apis/" : "/api/") + kind.apiVersion;
+    String own = kind.root() + "/namespaces/" + namespace + "/" + kind.plural;
+    String all = kind.root() + "/" + kind.plural;
+    String path =
+        pick(
+            List.of(
+                own + "/o" + random.nextInt(NAMES), own, all, own + "?watch=1", all + "?watch=1"));
+    return new UnreadRequests.Burst(
+        "slow-" + namespace, path, accept(kind), (int) Math.pow(2, random.nextDouble(9)));
+  }
+
+  private String accept(Kind kind) {
+    return pick(
+        List.of(
+            JSON,
+            JSON + ";as=Table;v=v1;g=meta.k8s.io",
+            "application/yaml",
+            kind.hasProtobuf() ? KubernetesProtobuf.MEDIA_TYPE : JSON));
+  }
+
+  /** Returns a request about a CRD or an admission policy. */
+  private Request compiled() {
+    CompiledObjects shape = pick(List.of(CompiledObjects.values()));
+    String name = namespace + "-" + random.nextInt(2);
+    Request create = shape.create(name, (int) Math.pow(shape.maxParts, random.nextDouble()));
+    return switch (random.nextInt(8)) {
+      case 0, 1 -> new Request("DELETE", create.object, create.object, JSON, new byte[0]);
+      case 2 -> CompiledObjects.bind(name);
+      case 3 -> new Request("GET", "/openapi/v2", create.object, JSON, new byte[0]);
+      default -> create;
+    };
+  }
+
+  Request next() {
+    if (random.nextInt(20) == 0) {
+      return compiled();
+    }
+    Kind kind = pick(KINDS);
+    String root = kind.root();
     String collection = root + "/namespaces/" + namespace + "/" + kind.plural;
     String name = "o" + random.nextInt(NAMES);
     String path = collection + "/" + name;
@@ -82,11 +128,8 @@ final class SizedRequestGenerator {
       case 10 -> new Request("DELETE", path, path, JSON, new byte[0]);
       default -> {
         String list = pick(List.of(collection, root + "/" + kind.plural));
-        String accept =
-            pick(
-                List.of(
-                    JSON, JSON + ";as=Table;v=v1;g=meta.k8s.io", KubernetesProtobuf.MEDIA_TYPE));
-        yield new Request("GET", list, path, accept, new byte[0]);
+        String query = pick(List.of("", "", "?limit=5&resourceVersion=" + PAST_VERSION));
+        yield new Request("GET", list + query, path, accept(kind), new byte[0]);
       }
     };
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stored object in the form that the API server returns: its JSON with the resource version,
- * built once, plus the labels and fields for selectors, parsed on first use. Immutable; the byte
+ * built once, plus the labels and fields for selectors, parsed on first use. Thread-safe; the byte
  * array is shared and never modified.
  *
  * <p>Stored bytes are canonical: they begin with apiVersion, kind and metadata, in that order, and
@@ -55,6 +55,7 @@ public final class CachedObject {
   private final int bodyOffset;
   private final String apiVersion;
   private final SelectorFieldExtractor index;
+  private volatile boolean isCached;
   private volatile Supplier<byte[]> jsonSource;
   private volatile @Nullable Supplier<@Nullable SelectorAttributes> selectorAttributes;
   private volatile @Nullable SoftReference<byte[]> protobuf;
@@ -176,6 +177,15 @@ public final class CachedObject {
 
   public ObjectSize estimatedSize() {
     return new ObjectSize(memoryBytes, size, heapBytes);
+  }
+
+  /** Returns whether this instance is the current version in a cache, which counts its memory. */
+  public boolean isCached() {
+    return isCached;
+  }
+
+  void setCached(boolean cached) {
+    isCached = cached;
   }
 
   /** Releases the JSON and the protobuf encoding. The source must return the same JSON. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     by
  * @param storedBytes the length of the JSON
  * @param heapBytes the estimated memory that the control plane keeps: the JSON in the watch cache,
- *     and the part that informers decode
+ *     the part that informers decode, and the {@link CompiledSize}
  */
 public record ObjectSize(long memoryBytes, long storedBytes, long heapBytes) {
   public static final ObjectSize NONE = new ObjectSize(0, 0, 0);
@@ -46,7 +46,9 @@ public record ObjectSize(long memoryBytes, long storedBytes, long heapBytes) {
     // Java stores a string with two bytes for each character, if one character needs that.
     long wideBytes = scan.isAscii ? 0 : Math.min(json.length, decodedBytes);
     return new ObjectSize(
-        scan.total, json.length, CACHE_ENTRY_BYTES + json.length + decodedBytes + wideBytes);
+        scan.total,
+        json.length,
+        CACHE_ENTRY_BYTES + json.length + decodedBytes + wideBytes + CompiledSize.of(key, json));
   }
 
   /** Returns the {@link #memoryBytes} of any document, which need not be valid. */

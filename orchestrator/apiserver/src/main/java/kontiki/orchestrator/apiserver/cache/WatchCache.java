@@ -77,8 +77,10 @@ public final class WatchCache {
   void reset(Snapshot state) {
     lock.lock();
     try {
+      objects.values().forEach(each -> each.setCached(false));
       objects.clear();
       for (CachedObject each : state.objects()) {
+        each.setCached(true);
         objects.put(each.key(), each);
       }
       history = new EventRingBuffer(state.revision());
@@ -180,6 +182,7 @@ public final class WatchCache {
   /** Returns the size of the replaced version. */
   private int put(CachedObject current, List<CachedObject> outdated) {
     CachedObject last = objects.put(current.key(), current);
+    current.setCached(true);
     usage.replace(last, current);
     WatchCacheEvent.Type type =
         last == null ? WatchCacheEvent.Type.ADDED : WatchCacheEvent.Type.MODIFIED;
@@ -188,6 +191,7 @@ public final class WatchCache {
     if (last == null) {
       return 0;
     }
+    last.setCached(false);
     outdated.add(last);
     return last.size();
   }
@@ -205,6 +209,7 @@ public final class WatchCache {
       }
       return 0;
     }
+    last.setCached(false);
     usage.replace(last, null);
     CachedObject deleted = last.deletedAt(event.revision());
     history.add(new WatchCacheEvent(WatchCacheEvent.Type.DELETED, deleted, deleted));
@@ -215,6 +220,11 @@ public final class WatchCache {
 
   UsageByNamespace usage() {
     return usage;
+  }
+
+  /** Returns the {@link ObjectSize#heapBytes} of all its objects. */
+  public long heapBytes() {
+    return usage.heapBytes();
   }
 
   long historyBytes() {

@@ -141,7 +141,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   }
 
   /** Returns the total size of the versions that were replaced or deleted since the start. */
-  long obsoleteBytes() {
+  public long obsoleteBytes() {
     return obsoleteBytes.get();
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
+import kontiki.orchestrator.apiserver.limits.ResponseMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.Headers;
@@ -28,11 +29,18 @@ public final class ApiRequest {
   /** The maximum request body size, as in kube-apiserver. */
   public static final int BODY_LIMIT_BYTES = 3 << 20;
 
+  /** A parsed selector has several objects for a few characters. */
+  private static final int QUERY_MEMORY_FACTOR = 16;
+
+  /** The buffers and threads that read from an upgraded connection. */
+  private static final int UPGRADE_BYTES = 48 << 10;
+
   private final HttpExchange exchange;
   private final String id;
   private final RequestInfo info;
   private final QueryParameters query;
   private final AuditContext auditTrail;
+  private final ResponseMemoryBudget.Reservation responseMemory;
   private final List<String> warnings = new ArrayList<>();
   private ApiUserInfo user = ApiUserInfo.anonymous();
   private int status;
@@ -46,7 +54,9 @@ public final class ApiRequest {
       String id,
       RequestInfo info,
       QueryParameters query,
-      AuditContext auditTrail) {
+      AuditContext auditTrail,
+      ResponseMemoryBudget.Reservation responseMemory) {
+    this.responseMemory = responseMemory;
     this.auditTrail = auditTrail;
     this.exchange = exchange;
     this.id = id;
@@ -86,6 +96,18 @@ public final class ApiRequest {
 
   void setUser(ApiUserInfo authenticated) {
     user = authenticated;
+    responseMemory.setUser(authenticated);
+  }
+
+  ResponseMemoryBudget.Reservation responseMemory() {
+    return responseMemory;
+  }
+
+  /** Estimates the memory of a long-running request's headers, selectors and upgrade. */
+  long streamBytes() {
+    return exchange.headBytes()
+        + (long) QUERY_MEMORY_FACTOR * exchange.rawQuery().length()
+        + (exchange.headers().contains("upgrade") ? UPGRADE_BYTES : 0);
   }
 
   /** Sets the UIDs of the request's flow schema and priority level. */
@@ -158,6 +180,7 @@ public final class ApiRequest {
   public void respond(int code, Headers headers, byte[] content) {
     recordStatus(code);
     auditResponseBody(headers.first("content-type").orElse(""), content);
+    responseMemory.setContentBytes(content.length);
     exchange.respond(code, withStandardHeaders(headers), content);
   }
 

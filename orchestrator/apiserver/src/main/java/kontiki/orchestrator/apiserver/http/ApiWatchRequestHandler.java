@@ -15,6 +15,7 @@ import kontiki.orchestrator.apiserver.cache.UnreadableValues;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCache.PollResult;
 import kontiki.orchestrator.apiserver.cache.WatchCacheEvent;
+import kontiki.orchestrator.apiserver.limits.ResponseMemoryBudget;
 import kontiki.orchestrator.apiserver.registry.HistoryScope;
 import kontiki.orchestrator.apiserver.registry.ObjectConverter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
@@ -49,6 +50,8 @@ final class ApiWatchRequestHandler {
   private final TableConverter tables;
   private final ObjectReader reader;
   private final HistoryScope scope;
+  private final ResponseMemoryEstimator sizes;
+  private final ResponseMemoryBudget.Reservation memory;
   private final boolean bookmarks;
   private long lastSent;
   private boolean columnsSent;
@@ -66,6 +69,8 @@ final class ApiWatchRequestHandler {
     this.reader = reader;
     this.scope = reader.watchScope(call, request.info().name());
     this.format = ResponseWriter.format(request, call.type());
+    this.sizes = new ResponseMemoryEstimator(call.type(), format);
+    this.memory = request.responseMemory();
     this.bookmarks = request.query().isTrue("allowWatchBookmarks");
   }
 
@@ -75,6 +80,8 @@ final class ApiWatchRequestHandler {
 
   void run(RandomGenerator random) throws IOException, InterruptedException {
     InitialState start = initialState();
+    memory.reserveList((long) Long.BYTES * start.objects().size());
+    memory.keepObjects(start.objects());
     requireReadable();
     try (WatchEventSink out =
         WatchEventSink.begin(request, format.media(), start.sendInitialEventsEnd())) {
@@ -173,6 +180,7 @@ final class ApiWatchRequestHandler {
       bookmark(out, start.revision(), true);
     }
     out.flush();
+    memory.reserveList(0);
     request.markInitialized();
     long nextBookmark = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BOOKMARK_MILLIS);
     while (true) {
@@ -184,9 +192,11 @@ final class ApiWatchRequestHandler {
       }
       long until = bookmarks ? Math.min(deadline, nextBookmark) : deadline;
       long wait = Math.max(1, TimeUnit.NANOSECONDS.toMillis(until - now));
+      memory.keepChanges(List.of());
       switch (cursor.poll(wait)) {
         case PollResult.Expired behind -> throw tooOld(lastSent, behind.oldestRevision());
         case PollResult.Changes changes -> {
+          memory.keepChanges(changes.changes());
           for (WatchCacheEvent change : changes.changes()) {
             switch (scope.classify(change)) {
               case VISIBLE -> send(out, change);
@@ -224,7 +234,8 @@ final class ApiWatchRequestHandler {
   }
 
   /** Sends a change. An object that stops matching the watcher's selector is sent as deleted. */
-  private void send(WatchEventSink out, WatchCacheEvent change) throws IOException {
+  private void send(WatchEventSink out, WatchCacheEvent change)
+      throws IOException, InterruptedException {
     CachedObject object = change.object();
     CachedObject previous = change.previous();
     boolean now = change.type() != WatchCacheEvent.Type.DELETED && filter.test(object);
@@ -235,11 +246,20 @@ final class ApiWatchRequestHandler {
       send(out, previous != null ? "MODIFIED" : "ADDED", object);
     } else if (previous != null) {
       boolean deleted = change.type() == WatchCacheEvent.Type.DELETED;
-      send(out, "DELETED", deleted ? object : previous.deletedAt(object.revision()));
+      memory.reserveEvent(deleted ? sizes.ofItem(object) : sizes.ofGet(previous));
+      encode(out, "DELETED", deleted ? object : previous.deletedAt(object.revision()));
+      memory.reserveEvent(0);
     }
   }
 
-  private void send(WatchEventSink out, String type, CachedObject object) throws IOException {
+  private void send(WatchEventSink out, String type, CachedObject object)
+      throws IOException, InterruptedException {
+    memory.reserveEvent(sizes.ofItem(object));
+    encode(out, type, object);
+    memory.reserveEvent(0);
+  }
+
+  private void encode(WatchEventSink out, String type, CachedObject object) throws IOException {
     boolean direct =
         format.media() == ResponseFormat.Media.JSON
             && format.view() == ResponseFormat.View.WHOLE

@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.http;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
@@ -27,12 +28,14 @@ final class EtagResponses {
       return new Document(zipped.toByteArray(), content.length, etag);
     }
 
-    private byte[] content() {
-      try (GZIPInputStream in =
-          new GZIPInputStream(new ByteArrayInputStream(compressed), BUFFER_BYTES)) {
-        byte[] content = new byte[size];
-        in.readNBytes(content, 0, size);
-        return content;
+    /** Streams the content, which can be larger than all the memory for responses. */
+    private void sendUncompressed(ApiRequest request, Headers headers) {
+      try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
+        if (size <= BUFFER_BYTES || request.method().equals("HEAD")) {
+          request.respond(200, headers, in.readNBytes(Math.min(size, BUFFER_BYTES)));
+        } else {
+          in.transferTo(request.stream(200, headers));
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -50,7 +53,8 @@ final class EtagResponses {
     } else if (document.size() >= GZIP_THRESHOLD_BYTES && ResponseWriter.acceptsGzip(request)) {
       request.respond(200, headers.with("content-encoding", "gzip"), document.compressed());
     } else {
-      request.respond(200, headers, document.content());
+      document.sendUncompressed(
+          request, headers.with("content-length", Integer.toString(document.size())));
     }
   }
 

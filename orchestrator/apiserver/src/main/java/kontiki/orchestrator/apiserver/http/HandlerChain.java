@@ -20,6 +20,7 @@ import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.http.FlowControlFilter.Reservation;
 import kontiki.orchestrator.apiserver.http.RequestMetrics.InFlightRequest;
 import kontiki.orchestrator.apiserver.limits.RequestMemoryBudget;
+import kontiki.orchestrator.apiserver.limits.ResponseMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
@@ -52,6 +53,7 @@ public final class HandlerChain implements HttpHandler {
   private final ApiServerAccessLog accessLog;
   private final FlowControlFilter flowControl;
   private final RequestMemoryBudget memory;
+  private final ResponseMemoryBudget responseMemory;
   private final Authorizer authorizer;
   private final RequestDispatcher dispatcher;
   private final ResponseWriter responses;
@@ -65,6 +67,7 @@ public final class HandlerChain implements HttpHandler {
       ApiServerAccessLog accessLog,
       FlowControlFilter flowControl,
       RequestMemoryBudget memory,
+      ResponseMemoryBudget responseMemory,
       RequestDispatcher dispatcher,
       ResponseWriter responses) {
     this.cacheSyncGate = cacheSyncGate;
@@ -76,6 +79,7 @@ public final class HandlerChain implements HttpHandler {
     this.accessLog = accessLog;
     this.flowControl = flowControl;
     this.memory = memory;
+    this.responseMemory = responseMemory;
     this.dispatcher = dispatcher;
     this.responses = responses;
   }
@@ -84,12 +88,14 @@ public final class HandlerChain implements HttpHandler {
   public void handle(HttpExchange exchange) throws Exception {
     String id = requestId(exchange);
     AuditContext trail = audit.newContext();
-    try (RequestMemoryBudget.Reservation reservation = memory.open()) {
+    try (RequestMemoryBudget.Reservation reservation = memory.open();
+        ResponseMemoryBudget.Reservation response = responseMemory.open(exchange)) {
       ScopedValue.where(CurrentRequestId.REQUEST_ID, id)
           .where(AuditContext.CURRENT, trail)
           .where(ExcludedLatency.CURRENT, new ExcludedLatency())
           .where(RequestMemoryBudget.CURRENT, reservation)
-          .call(() -> serve(newRequest(exchange, id, trail)));
+          .where(ResponseMemoryBudget.CURRENT, response)
+          .call(() -> serve(newRequest(exchange, id, trail, response)));
     }
   }
 
@@ -97,6 +103,7 @@ public final class HandlerChain implements HttpHandler {
     HttpExchange exchange = request.exchange();
     Span span = Span.NONE;
     try {
+      RequestMemoryBudget.CURRENT.get().reserveHead(exchange.headBytes());
       // 1. TLS identity: the listener has verified the client's certificate chain. The later stages
       // need the caches, so after startup requests wait until those have synced.
       cacheSyncGate.await(request);
@@ -121,6 +128,10 @@ public final class HandlerChain implements HttpHandler {
         // 5. Authorization.
         if (!request.info().isAuthorizedPerNamespace()) {
           authorize(request, attributes);
+        }
+        if (request.info().isLongRunning()) {
+          request.responseMemory().reserveStream(request.streamBytes());
+          RequestMemoryBudget.CURRENT.get().releaseReceived();
         }
         // 6. and 7. Admission and registry: writes are admitted, validated and stored.
         InFlightRequest inFlight = accessLog.begin(request);
@@ -207,10 +218,14 @@ public final class HandlerChain implements HttpHandler {
         request.header("user-agent"));
   }
 
-  private static ApiRequest newRequest(HttpExchange exchange, String id, AuditContext trail) {
+  private static ApiRequest newRequest(
+      HttpExchange exchange,
+      String id,
+      AuditContext trail,
+      ResponseMemoryBudget.Reservation memory) {
     QueryParameters query = QueryParameters.parse(exchange.rawQuery());
     RequestInfo info = RequestInfo.parse(exchange.method(), exchange.path(), query);
-    return new ApiRequest(exchange, id, info, query, trail);
+    return new ApiRequest(exchange, id, info, query, trail, memory);
   }
 
   private void authorize(ApiRequest request, AuthorizationAttributes attributes) {

@@ -2,8 +2,10 @@ package kontiki.orchestrator.apiserver.http;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -27,7 +29,7 @@ record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
   private static final int CONVERSION_BATCH_SIZE = 500;
 
   /** A call also ends once its decoded objects need this much memory. */
-  private static final long CONVERSION_BATCH_BYTES = 4 << 20;
+  static final long CONVERSION_BATCH_BYTES = 4 << 20;
 
   /** Marks the position of the items in an encoded list envelope. */
   private static final String ITEMS_PLACEHOLDER = "the-items-of-this-list";
@@ -159,28 +161,43 @@ record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
     out.write(frame.after);
   }
 
+  /**
+   * The size of all items comes first. Their encodings would be a second copy of the list, so under
+   * memory pressure they are released and built again.
+   */
   private void writeProtobuf(OutputStream out) throws IOException {
-    List<byte[]> messages = new ArrayList<>(list.items().size());
-    long size = 0;
     boolean cached = format.view() == ResponseFormat.View.WHOLE && isStoredVersion();
-    StructType shape =
-        format.view() == ResponseFormat.View.WHOLE
-            ? BuiltinSchemas.of(type)
-            : BuiltinSchemas.struct("meta/v1", "PartialObjectMetadata");
+    Function<CachedObject, byte[]> encoder =
+        cached ? CachedObject::protobuf : softlyCachingEncoder();
+    long size = 0;
     for (CachedObject item : list.items()) {
-      byte[] message =
-          cached
-              ? item.protobuf()
-              : KubernetesProtobuf.encodeMessage(ObjectConverter.convert(item.tree(), type), shape);
-      messages.add(message);
-      size += KubernetesProtobuf.itemBytes(message.length);
+      size += KubernetesProtobuf.itemBytes(encoder.apply(item).length);
     }
     out.write(KubernetesProtobuf.listHead(envelope(), size));
-    for (byte[] message : messages) {
+    for (CachedObject item : list.items()) {
+      byte[] message = encoder.apply(item);
       out.write(KubernetesProtobuf.itemHead(message.length));
       out.write(message);
     }
     out.write(KubernetesProtobuf.listEnd());
+  }
+
+  private Function<CachedObject, byte[]> softlyCachingEncoder() {
+    StructType shape =
+        format.view() == ResponseFormat.View.WHOLE
+            ? BuiltinSchemas.of(type)
+            : BuiltinSchemas.struct("meta/v1", "PartialObjectMetadata");
+    IdentityHashMap<CachedObject, SoftReference<byte[]>> messages = new IdentityHashMap<>();
+    return item -> {
+      SoftReference<byte[]> known = messages.get(item);
+      byte[] message = known == null ? null : known.get();
+      if (message == null) {
+        message =
+            KubernetesProtobuf.encodeMessage(ObjectConverter.convert(item.tree(), type), shape);
+        messages.put(item, new SoftReference<>(message));
+      }
+      return message;
+    };
   }
 
   /**

@@ -185,6 +185,10 @@ public final class ResourceRoutes {
 
   private void get(ApiRequest request, ResourceCall call) throws InterruptedException {
     ObjectReader reader = registry.reader();
+    CachedObject cached = call.resource().cache().get(call.key());
+    if (cached != null) {
+      request.responseMemory().reserveObject(estimator(request, call).ofGet(cached));
+    }
     responses.sendCached(
         request, call.type(), reader.get(call, request.query().get("resourceVersion")));
   }
@@ -192,10 +196,14 @@ public final class ResourceRoutes {
   private void list(ApiRequest request, ResourceCall call)
       throws IOException, InterruptedException {
     Selection selection = Selection.of(request.query(), call);
-    responses.sendList(
-        request,
-        call.type(),
-        registry.reader().list(call, selection.options(request.query()), selection.filter()));
+    ObjectReader.ObjectList list =
+        registry.reader().list(call, selection.options(request.query()), selection.filter());
+    request.responseMemory().reserveList(estimator(request, call).ofList(list.items()));
+    responses.sendList(request, call.type(), list);
+  }
+
+  private static ResponseMemoryEstimator estimator(ApiRequest request, ResourceCall call) {
+    return new ResponseMemoryEstimator(call.type(), ResponseWriter.format(request, call.type()));
   }
 
   private void watch(ApiRequest request, ResourceCall call)
@@ -337,6 +345,7 @@ public final class ResourceRoutes {
     Selection selection = Selection.of(request.query(), call);
     ObjectReader.ObjectList list =
         registry.reader().list(call, selection.options(request.query()), selection.filter());
+    request.responseMemory().reserveObject(estimator(request, call).ofList(list.items()));
     ParallelWrites.forEach(
         list.items(),
         object -> {

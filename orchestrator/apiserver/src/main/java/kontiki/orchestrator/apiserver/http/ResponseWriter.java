@@ -92,6 +92,7 @@ public final class ResponseWriter {
   /** Sends a list, item by item. */
   public void sendList(ApiRequest request, ResourceType type, ObjectList list) throws IOException {
     ResponseFormat format = format(request, type);
+    request.responseMemory().keepObjects(list.items());
     BufferedResponseBody body = new BufferedResponseBody(request, format.contentType());
     new ListWriter(type, format, list).write(body, tables, request.query().get("includeObject"));
     if (format.media() == ResponseFormat.Media.JSON && !format.pretty()) {

@@ -35,6 +35,21 @@ public record MemoryBudget(long heapBytes) {
     return heapBytes / 8;
   }
 
+  /** Returns the limit for open watches and other long-running requests. */
+  long watchBytes() {
+    return heapBytes / 16;
+  }
+
+  /** Returns the limit for what lists work on. Reads of single objects have as much again. */
+  long readBytes() {
+    return heapBytes / 32;
+  }
+
+  /** Returns the limit for unread responses, and the former versions of objects that they keep. */
+  long unreadBytes() {
+    return heapBytes / 16;
+  }
+
   /** Returns the part of {@link #requestBytes} that large requests can use. */
   long largeRequestBytes() {
     return requestBytes() / 4 * 3;

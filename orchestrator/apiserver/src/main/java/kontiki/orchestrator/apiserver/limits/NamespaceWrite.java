@@ -115,7 +115,7 @@ record NamespaceWrite(
         || (isController(call.user()) && value.length <= MAX_FREE_CONTROLLER_BYTES);
   }
 
-  private static boolean isController(ApiUserInfo user) {
+  static boolean isController(ApiUserInfo user) {
     return CONTROLLERS.contains(user.name())
         || user.name().startsWith(ApiUserInfo.SERVICE_ACCOUNT_PREFIX + "kube-system:")
         || !user.nodeName().isEmpty();

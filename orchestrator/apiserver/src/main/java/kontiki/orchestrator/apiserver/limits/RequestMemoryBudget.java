@@ -5,9 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.CompiledSize;
 import kontiki.orchestrator.apiserver.cache.ObjectSize;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -28,6 +30,8 @@ public final class RequestMemoryBudget {
 
   /** Flow control limits the number of requests, which is enough for those as small as a Lease. */
   private static final long MAX_UNCOUNTED_BYTES = 64 << 10;
+
+  private static final int MAX_UNCOUNTED_HEAD_BYTES = 16 << 10;
 
   /** More than the status of a Node or of a large pod needs. */
   private static final long MAX_SMALL_BYTES = 1 << 20;
@@ -81,6 +85,26 @@ public final class RequestMemoryBudget {
       CURRENT.get().reserve(memoryBytes, COPIES * memoryBytes > MAX_SMALL_BYTES ? 0 : WAIT_MILLIS);
     }
     return tree;
+  }
+
+  /**
+   * Reserves what it takes to validate the expressions of an object in the current request.
+   *
+   * @param old null for a create. An update that adds nothing is never too large.
+   */
+  public static void reserveCompiled(
+      ResourceCall call, JsonObject object, @Nullable JsonObject old) {
+    if (!CURRENT.isBound() || !CompiledSize.appliesTo(call.resource().prefix())) {
+      return;
+    }
+    byte[] json = Json.write(object);
+    long bytes = CompiledSize.toValidate(json);
+    long memoryBytes = ObjectSize.memoryOf(json) + bytes / COPIES;
+    if (old != null && bytes <= CompiledSize.toValidate(Json.write(old))) {
+      CURRENT.get().reserveUpTo(memoryBytes);
+    } else {
+      CURRENT.get().reserveDecoded(memoryBytes);
+    }
   }
 
   /** Returns a function that reserves the memory for all values that it has been given so far. */
@@ -139,6 +163,13 @@ public final class RequestMemoryBudget {
         throw busy();
       }
       receivingKib += kib(bytes);
+    }
+
+    /** Like {@link #reserveReceived}, for the target and headers, if they are unusually large. */
+    public void reserveHead(int bytes) {
+      if (bytes > MAX_UNCOUNTED_HEAD_BYTES) {
+        reserveReceived(bytes);
+      }
     }
 
     /** Releases the buffers of the body. */

@@ -25,9 +25,8 @@ final class ListPageReader {
   /** A page ends early at this size. Otherwise 500 of a tenant's objects could fill 750 MB. */
   static final long MAX_PAGE_BYTES = 32 << 20;
 
-  private final Storage storage;
+  private final RangeReader ranges;
   private final StoredResource resource;
-  private final String prefix;
   private final ListOptions options;
   private final List<CachedObject> found = new ArrayList<>();
   private String after;
@@ -40,9 +39,8 @@ final class ListPageReader {
    */
   ListPageReader(Storage storage, StoredResource resource, String prefix, ListOptions options) {
     ContinueToken token = ContinueToken.parse(options.continueToken());
-    this.storage = storage;
+    this.ranges = new RangeReader(storage, resource, prefix);
     this.resource = resource;
-    this.prefix = prefix;
     this.options = options;
     this.after = resource.prefix() + token.start();
     this.revision = token.revision();
@@ -52,7 +50,7 @@ final class ListPageReader {
     }
   }
 
-  ObjectList read(Predicate<CachedObject> filter, HistoryScope scope) {
+  ObjectList read(Predicate<CachedObject> filter, HistoryScope scope) throws InterruptedException {
     String start = start();
     if (scope.hidesSecretsAt(revision)) {
       throw ApiErrors.expiredContinue(new ContinueToken(0, start, null).encode());
@@ -69,6 +67,9 @@ final class ListPageReader {
       throw ApiErrors.storeReadError(
           resource.type().group(), resource.type().plural(), List.of(e.value()));
     }
+    if (hasMore && options.limit() == 0) {
+      throw ApiErrors.expiredContinue(new ContinueToken(0, start, null).encode());
+    }
     return hasMore
         ? new ObjectList(
             found, revision, new ContinueToken(revision, start(), remaining).encode(), remaining)
@@ -80,22 +81,18 @@ final class ListPageReader {
   }
 
   private boolean isFull() {
-    return options.limit() > 0 && (found.size() == options.limit() || foundBytes >= MAX_PAGE_BYTES);
+    return ranges.isFull()
+        || (options.limit() > 0
+            && (found.size() == options.limit() || foundBytes >= MAX_PAGE_BYTES));
   }
 
   /** Reads one range. Returns whether there may be more objects after the last one examined. */
-  private boolean readBatch(Predicate<CachedObject> filter) {
-    int needed = options.limit() == 0 ? 0 : options.limit() - found.size();
-    int limit = needed > 0 && options.hasSelector() ? Math.max(needed, MIN_FILTERED_BATCH) : needed;
+  private boolean readBatch(Predicate<CachedObject> filter) throws InterruptedException {
+    int needed = options.limit() == 0 ? RangeReader.DEFAULT_LIMIT : options.limit() - found.size();
+    int limit = options.hasSelector() ? Math.max(needed, MIN_FILTERED_BATCH) : needed;
     boolean needsCount = remaining == null && !options.hasSelector();
-    String last =
-        limit == 0 || needsCount
-            ? ""
-            : resource.cache().keyAfter(after, limit, MAX_PAGE_BYTES - foundBytes);
-    if (!last.startsWith(prefix)) {
-      last = "";
-    }
-    Storage.Page page = storage.list(prefix, after, last, limit, revision);
+    String last = needsCount ? "" : ranges.lastKey(after, limit);
+    Storage.Page page = ranges.read(after, last, limit, revision);
     revision = page.revision();
     Iterator<Storage.Entry> entries = page.entries().iterator();
     if (needsCount) {
@@ -106,6 +103,7 @@ final class ListPageReader {
       after = object.key();
       if (filter.test(object)) {
         found.add(object);
+        ranges.keep(object);
         foundBytes += object.size();
       }
       if (remaining != null) {

@@ -8,6 +8,7 @@ import java.util.function.ToLongFunction;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.limits.ResponseMemoryBudget;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.storage.FutureRevisionException;
 import kontiki.orchestrator.apiserver.storage.RevisionCompactedException;
@@ -32,6 +33,9 @@ public final class ObjectReader {
 
   /** The assumed read rate. For large resources, the wait lasts as long as a direct read would. */
   private static final int OBJECTS_READ_PER_MILLI = 5;
+
+  /** About what a scan has received but not yet replaced by cached objects. */
+  private static final long MAX_SCAN_BYTES = 2 << 20;
 
   private final Storage storage;
   private final WatchCacheUpdater feed;
@@ -98,7 +102,11 @@ public final class ObjectReader {
     }
     // The revision advanced because of keys that are not watched, or the feed is lagging.
     // A scan holds few values at once, and most of them are replaced by their cached objects.
-    return parse(resource, each -> storage.scan(resource.prefix() + namespacePrefix, each));
+    ResponseMemoryBudget.reserveList(2 * Math.min(resource.cache().heapBytes(), MAX_SCAN_BYTES));
+    WatchCache.Snapshot scanned =
+        parse(resource, each -> storage.scan(resource.prefix() + namespacePrefix, each));
+    ResponseMemoryBudget.reserveList(0);
+    return scanned;
   }
 
   /** Waits until the caches have reached a revision. */
@@ -179,26 +187,41 @@ public final class ObjectReader {
   }
 
   /** Reads only one key if the name, which may be empty, identifies one object. */
-  private WatchCache.Snapshot readAtRevision(ResourceCall call, String name, long revision) {
+  private WatchCache.Snapshot readAtRevision(ResourceCall call, String name, long revision)
+      throws InterruptedException {
     StoredResource resource = call.resource();
-    String prefix = resource.prefix() + namespacePrefix(call);
     boolean single = !name.isEmpty() && !(call.type().namespaced() && call.namespace().isEmpty());
+    String prefix = resource.prefix() + namespacePrefix(call) + (single ? name : "");
+    RangeReader ranges = new RangeReader(storage, resource, prefix);
+    List<CachedObject> objects = new ArrayList<>();
+    List<UnreadableValue> unreadable = new ArrayList<>();
     try {
-      Storage.Page page =
-          single
-              ? storage.list(prefix + name, "", prefix + name, 0, revision)
-              : storage.list(prefix, "", 0, revision);
-      return parse(
-          resource,
-          each -> {
-            page.entries().forEach(each);
-            return revision;
-          });
+      for (String after = ""; !ranges.isFull(); ) {
+        String last = single ? prefix : ranges.lastKey(after, RangeReader.DEFAULT_LIMIT);
+        Storage.Page page = ranges.read(after, last, RangeReader.DEFAULT_LIMIT, revision);
+        WatchCache.Snapshot part =
+            parse(
+                resource,
+                each -> {
+                  page.entries().forEach(each);
+                  return revision;
+                });
+        part.objects().forEach(ranges::keep);
+        objects.addAll(part.objects());
+        unreadable.addAll(part.unreadable());
+        if (page.remaining() == 0 && (single || last.isEmpty())) {
+          return new WatchCache.Snapshot(objects, revision, unreadable);
+        }
+        after = page.remaining() == 0 ? last : page.entries().getLast().key();
+      }
     } catch (RevisionCompactedException e) {
       throw ApiErrors.expired("The resourceVersion for the provided list is too old.");
     } catch (FutureRevisionException e) {
       throw ApiErrors.revisionTooLarge(revision, feed.revision());
     }
+    throw ApiErrors.expired(
+        "The resourceVersion for the provided list is too old: the API server has no memory for the"
+            + " objects that have changed since. List a newer one.");
   }
 
   private static List<CachedObject> matching(

@@ -144,6 +144,7 @@ public final class ObjectWriter {
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
     NumberRange.check(stored, null);
 
+    RequestMemoryBudget.reserveCompiled(call, stored, null);
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, null);
     errors.addAll(strategy.validate(stored));
     rejectIfInvalid(call, ObjectMetadataAccessor.name(stored), errors);
@@ -311,6 +312,7 @@ public final class ObjectWriter {
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
     NumberRange.check(stored, old);
     ManagedFieldsTracker.keepTimesIfUnchanged(stored, old);
+    RequestMemoryBudget.reserveCompiled(call, stored, old);
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, old);
     errors.addAll(SubresourceRules.validate(call.subresource(), stored, old));
     if (!call.subresource().equals("status")

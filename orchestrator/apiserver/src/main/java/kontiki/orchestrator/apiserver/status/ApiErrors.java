@@ -292,6 +292,20 @@ public final class ApiErrors {
             .formatted(Math.ceilDiv(neededBytes, 1 << 20), limitBytes >> 20, RAISE_HEAP));
   }
 
+  /** A list or a read of a large object found no memory in time. */
+  public static StatusException tooManyReads() {
+    return tooManyRequests(
+        "the API server's memory for responses is in use by other reads, please try again later",
+        1);
+  }
+
+  public static StatusException tooManyWatches() {
+    return tooManyRequests(
+        "the API server has no memory for more watches and streams of this user; close some, or "
+            + RAISE_HEAP,
+        1);
+  }
+
   /** Status 500 without a reason, which Kubernetes also returns for some invalid requests. */
   public static StatusException unclassified(String message) {
     return new StatusException(500, "", message);

@@ -55,6 +55,9 @@ public final class EtcdStorage implements Storage {
   /** The number of keys that {@link #list} reads per call. */
   public static final int LIST_CHUNK = 2_000;
 
+  /** If a range is too large, it is requested again with its limit divided by this. */
+  private static final int RETRY_DIVISOR = 8;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final KvClient client;
@@ -145,6 +148,7 @@ public final class EtcdStorage implements Storage {
     List<Entry> entries = new ArrayList<>();
     long at = revision;
     String after = startAfter;
+    long bytes = 0;
     while (true) {
       int chunk = limit == 0 ? LIST_CHUNK : Math.min(LIST_CHUNK, limit - entries.size());
       RangeResponse response = range(prefix, after, last, chunk, at);
@@ -154,7 +158,10 @@ public final class EtcdStorage implements Storage {
       if (at == 0) {
         at = response.getHeader().getRevision();
       }
-      if (!response.getMore() || (limit > 0 && entries.size() >= limit)) {
+      bytes += response.getSerializedSize();
+      boolean isFull =
+          entries.size() >= limit || response.getKvsCount() < chunk || bytes >= MAX_READ_BYTES / 2;
+      if (!response.getMore() || (limit > 0 && isFull)) {
         long remaining = response.getMore() ? response.getCount() - response.getKvsCount() : 0;
         return new Page(List.copyOf(entries), at, remaining);
       }
@@ -206,8 +213,11 @@ public final class EtcdStorage implements Storage {
             .setRevision(revision)
             .build();
     try {
-      return client.range(request);
+      return limit == 1 ? client.range(request) : client.range(request, MAX_READ_BYTES);
     } catch (StatusRuntimeException e) {
+      if (limit > 1 && e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+        return range(prefix, after, last, Math.ceilDiv(limit, RETRY_DIVISOR), revision);
+      }
       if (revision == 0 || e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
         throw failure("list " + prefix, e);
       }

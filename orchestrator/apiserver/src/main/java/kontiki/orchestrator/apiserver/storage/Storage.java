@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @throws StorageException from every method, if the datastore request fails
  */
 public interface Storage extends AutoCloseable {
+  /** About how much a {@link #list} with a limit reads at most. */
+  int MAX_READ_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 512, 2 << 20, 64 << 20);
+
   /** The key has no TTL and stays until it is deleted. */
   int NO_TTL = 0;
 
@@ -139,7 +142,8 @@ public interface Storage extends AutoCloseable {
    * Lists the keys that start with {@code prefix}.
    *
    * @param startAfter returns only keys greater than this one; empty to start at the beginning
-   * @param limit the maximum number of entries; 0 for all
+   * @param limit the maximum number of entries, or 0 for all. A page of large values may have
+   *     fewer.
    * @param revision the revision to read at; 0 for the latest
    * @throws RevisionCompactedException if the revision has been compacted
    * @throws FutureRevisionException if the datastore has not reached the revision
