@@ -36,7 +36,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   private final boolean http2;
   private final @Nullable ServerVerification server;
   private final @Nullable Tunnel tunnel;
-  private @Nullable HttpClient current;
+  private @Nullable JdkHttpClient current;
   private @Nullable SSLContext context;
   private boolean closed;
 
@@ -168,23 +168,23 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
       throw new IllegalArgumentException("'" + uri + "' is not an https address");
     }
     SSLContext latest = identity.sslContext();
-    HttpClient client = current;
+    JdkHttpClient client = current;
     if (client == null || latest != context) {
       // Do not shut down the previous client: another thread may be about to send with it. It stops
       // once it is unreferenced and its requests have completed.
       client =
-          HttpClient.newBuilder()
-              .sslContext(server == null ? latest : identity.sslContextFor(server))
-              .sslParameters(parameters(latest))
-              .version(http2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
-              .connectTimeout(CONNECT_TIMEOUT)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .proxy(tunnel == null ? HttpClient.Builder.NO_PROXY : tunnel.proxySelector())
-              .build();
+          new JdkHttpClient(
+              HttpClient.newBuilder()
+                  .sslContext(server == null ? latest : identity.sslContextFor(server))
+                  .sslParameters(parameters(latest))
+                  .version(http2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
+                  .connectTimeout(CONNECT_TIMEOUT)
+                  .followRedirects(HttpClient.Redirect.NEVER)
+                  .proxy(tunnel == null ? HttpClient.Builder.NO_PROXY : tunnel.proxySelector()));
       current = client;
       context = latest;
     }
-    return client;
+    return client.get();
   }
 
   /** Sets SNI if the server's name differs from its address. */
@@ -202,7 +202,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   public synchronized void close() {
     closed = true;
     if (current != null) {
-      current.shutdownNow();
+      current.close();
       current = null;
     }
     if (tunnel != null && !tunnel.isShared()) {

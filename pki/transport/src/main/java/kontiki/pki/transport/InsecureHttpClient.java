@@ -25,7 +25,7 @@ public class InsecureHttpClient implements HttpRequester, AutoCloseable {
 
   private final SSLContext tls = insecureContext();
   private final @Nullable Tunnel tunnel;
-  private final HttpClient client;
+  private final JdkHttpClient client;
 
   public InsecureHttpClient() {
     this(EgressRoute.DIRECT);
@@ -36,14 +36,14 @@ public class InsecureHttpClient implements HttpRequester, AutoCloseable {
     this.client = newClient();
   }
 
-  private HttpClient newClient() {
-    return HttpClient.newBuilder()
-        .sslContext(tls)
-        .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(CONNECT_TIMEOUT)
-        .followRedirects(HttpClient.Redirect.NEVER)
-        .proxy(tunnel == null ? HttpClient.Builder.NO_PROXY : tunnel.proxySelector())
-        .build();
+  private JdkHttpClient newClient() {
+    return new JdkHttpClient(
+        HttpClient.newBuilder()
+            .sslContext(tls)
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .proxy(tunnel == null ? HttpClient.Builder.NO_PROXY : tunnel.proxySelector()));
   }
 
   private static SSLContext insecureContext() {
@@ -59,10 +59,10 @@ public class InsecureHttpClient implements HttpRequester, AutoCloseable {
       throws IOException, InterruptedException {
     if (tunnel == null) {
       DeadPeerDetection.enable(request.uri());
-      return client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+      return client.get().send(request, HttpResponse.BodyHandlers.ofInputStream());
     }
     // Without TLS, the JDK would reuse the connection to the tunnel for another server.
-    HttpClient once = newClient();
+    HttpClient once = newClient().get();
     try {
       return once.send(tunnel.route(request), HttpResponse.BodyHandlers.ofInputStream());
     } finally {
@@ -83,6 +83,6 @@ public class InsecureHttpClient implements HttpRequester, AutoCloseable {
   /** Aborts all requests in progress. */
   @Override
   public void close() {
-    client.shutdownNow();
+    client.close();
   }
 }

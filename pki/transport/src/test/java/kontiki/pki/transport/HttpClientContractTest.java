@@ -17,7 +17,9 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -269,6 +271,26 @@ class HttpClientContractTest {
       assertThatThrownBy(watch::read).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> get(client, "/")).isInstanceOf(ConnectException.class);
       server = serve("127.0.0.1", port);
+      assertThat(get(client, "/")).isEqualTo("ok");
+    }
+  }
+
+  /** The JDK's client loses this thread after an error, as when the host has no PID left. */
+  @ParameterizedTest
+  @EnumSource(names = {"JDK", "JDK_HTTP1", "INSECURE"})
+  void worksAfterItsSelectorThreadHasExited(HttpClientKind kind) throws Exception {
+    Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+    try (Client client = connect(kind)) {
+      assertThat(get(client, "/")).isEqualTo("ok");
+      List<Thread> selectors =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(thread -> thread.getName().endsWith("SelectorManager"))
+              .filter(thread -> !earlier.contains(thread))
+              .toList();
+      assertThat(selectors).hasSize(1);
+      selectors.getFirst().interrupt();
+      selectors.getFirst().join();
+
       assertThat(get(client, "/")).isEqualTo("ok");
     }
   }

@@ -24,6 +24,7 @@ import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.profile.ExtenderConfig;
+import kontiki.pki.transport.JdkHttpClient;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -63,10 +64,10 @@ final class ExtenderClient {
       this.http =
           config.urlPrefix().startsWith("https:")
               ? config.tls().newClient()::sendAsync
-              : HttpClient.newBuilder()
-                      .version(HttpClient.Version.HTTP_1_1)
-                      .proxy(HttpClient.Builder.NO_PROXY)
-                      .build()
+              : new JdkHttpClient(
+                      HttpClient.newBuilder()
+                          .version(HttpClient.Version.HTTP_1_1)
+                          .proxy(HttpClient.Builder.NO_PROXY))
                   ::sendAsync;
     } catch (IOException e) {
       throw new IllegalArgumentException(
