@@ -22,6 +22,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import kontiki.node.cri.CriException.Reason;
 import kontiki.node.cri.pb.ContainerConfig;
+import kontiki.node.cri.pb.ContainerStatusRequest;
+import kontiki.node.cri.pb.ContainerStatusResponse;
 import kontiki.node.cri.pb.CreateContainerRequest;
 import kontiki.node.cri.pb.CreateContainerResponse;
 import kontiki.node.cri.pb.PodSandboxConfig;
@@ -82,6 +84,14 @@ class CriClientTest {
     public void startContainer(
         StartContainerRequest request, StreamObserver<StartContainerResponse> observer) {
       respondLater(observer, StartContainerResponse.getDefaultInstance());
+    }
+
+    /** Responds at once. A stop first reads the container's stop signal from it. */
+    @Override
+    public void containerStatus(
+        ContainerStatusRequest request, StreamObserver<ContainerStatusResponse> observer) {
+      observer.onNext(ContainerStatusResponse.getDefaultInstance());
+      observer.onCompleted();
     }
 
     @Override
