@@ -72,8 +72,8 @@ public final class HostImageStore implements AutoCloseable {
       } catch (CriException down) {
         images.close();
         throw new IOException(
-            "cannot reach containerd on %s: run this as root, and start the cluster with '%s up'"
-                .formatted(node.node(), ProgramName.NAME),
+            "cannot reach containerd on %s (%s): run this as root, and if the cluster is stopped, start it with '%s up'"
+                .formatted(node.node(), down.getMessage(), ProgramName.NAME),
             down);
       }
     }
