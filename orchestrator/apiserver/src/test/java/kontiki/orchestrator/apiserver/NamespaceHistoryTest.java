@@ -237,7 +237,8 @@ class NamespaceHistoryTest {
   @Test
   void onlyReviewedClassesCanReadPastRevisions() throws IOException {
     Pattern pastRead =
-        Pattern.compile("\\.cursorAfter\\(|(?i:stor(age|e))(\\(\\))?\\s*\\.(list|watch)\\(");
+        Pattern.compile(
+            "\\.cursorAfter\\(|new RangeReader\\(|(?i:stor(age|e))(\\(\\))?\\s*\\.(list|watch)\\(");
     List<String> readers = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -253,6 +254,8 @@ class NamespaceHistoryTest {
             "HistoryScope",
             "ListPageReader",
             "ObjectReader",
+            // This reads for the two classes above.
+            "RangeReader",
             // These read for the API server itself.
             "AggregationController",
             "CrdController",

@@ -68,8 +68,13 @@ public final class DefinitionRules {
     return new FieldError(error.type(), path, error.value(), error.detail());
   }
 
+  /** Returns whether validation refuses the CRD before it compiles anything. */
+  public static boolean exceedsPatternLimit(JsonObject definition) {
+    return patternSize(definition.get("spec")) > MAX_PATTERN_SIZE;
+  }
+
   private static List<FieldError> check(JsonObject definition, Predicate<FieldError> tolerated) {
-    if (patternSize(definition.get("spec")) > MAX_PATTERN_SIZE) {
+    if (exceedsPatternLimit(definition)) {
       return List.of(
           FieldError.forbidden(
               "spec.versions",

@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import kontiki.orchestrator.api.custom.DefinitionRules;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -95,6 +96,11 @@ public final class RequestMemoryBudget {
   public static void reserveCompiled(
       ResourceCall call, JsonObject object, @Nullable JsonObject old) {
     if (!CURRENT.isBound() || !CompiledSize.appliesTo(call.resource().prefix())) {
+      return;
+    }
+    if (call.resource().type().kind().equals("CustomResourceDefinition")
+        && DefinitionRules.exceedsPatternLimit(object)) {
+      // No heap is large enough for this CRD, so validation must give the reason.
       return;
     }
     byte[] json = Json.write(object);
