@@ -40,6 +40,7 @@ class ManualProceduresTest {
                 .formatted(namespace.file("work"), namespace.host().launcher()))
         .succeeds();
     namespace
+        .host()
         .kubectl(
             "config set-context --current --namespace",
             namespace.name(),
