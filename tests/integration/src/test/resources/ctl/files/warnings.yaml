@@ -1,4 +1,4 @@
-# The API server responds with several warnings, of which some have quotes or are not ASCII.
+# The API server responds with several warnings, of which some have quotes.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: warned}
@@ -8,5 +8,4 @@ spec:
     metadata: {labels: {app: warned}}
     spec:
       nodeSelector: {beta.kubernetes.io/os: linux}
-      imagePullSecrets: [{name: grün-日本}, {name: grün-日本}]
       containers: [{name: main, image: nginx, resources: {limits: {memory: 100m}}}]

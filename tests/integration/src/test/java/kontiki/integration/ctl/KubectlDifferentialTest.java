@@ -273,7 +273,7 @@ class KubectlDifferentialTest {
 
   @Test
   void bothProgramsPrintAWarningThatIsNotAscii() throws Exception {
-    List<String> create = List.of("create", "-f", files + "/warnings.yaml", "--dry-run=server");
+    List<String> create = List.of("create", "-f", files + "/warning-utf8.yaml", "--dry-run=server");
     assertThat(tested.ctl(create).err()).contains("grün-日本");
     assertThat(tested.kubectl(create).err()).contains("grün-日本");
   }
