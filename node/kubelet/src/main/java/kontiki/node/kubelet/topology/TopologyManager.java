@@ -100,10 +100,7 @@ public final class TopologyManager {
         settings.resources().topology(),
         cpu == null ? 0 : (int) Math.ceilDiv(cpu.milli(), 1000),
         (bytes == null ? 0 : bytes.units())
-            + settings
-                .resources()
-                .pressure()
-                .hardThreshold(EvictionSignal.MEMORY, total));
+            + settings.resources().pressure().hardThreshold(EvictionSignal.MEMORY, total));
   }
 
   public boolean pinsCpus() {

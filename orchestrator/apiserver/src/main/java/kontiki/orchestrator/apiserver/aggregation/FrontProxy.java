@@ -72,7 +72,8 @@ public final class FrontProxy implements AutoCloseable {
     user.extra()
         .forEach((key, values) -> {
           String name = URLEncoder.encode(key.toLowerCase(Locale.ROOT), StandardCharsets.UTF_8);
-          values.forEach(value -> request.header("X-Remote-Extra-" + name, Headers.encodeText(value)));
+          values.forEach(
+              value -> request.header("X-Remote-Extra-" + name, Headers.encodeText(value)));
         });
     return request;
   }

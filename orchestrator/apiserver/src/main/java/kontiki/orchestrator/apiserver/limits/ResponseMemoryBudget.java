@@ -132,9 +132,17 @@ public final class ResponseMemoryBudget {
     }
   }
 
-  /** The objects that a list or watch is about to send. */
-  private record Pending(List<CachedObject> objects, List<WatchCacheEvent> changes) {
+  /** The objects that a list or watch is about to send. Compared by identity. */
+  private static final class Pending {
     static final Pending NONE = new Pending(List.of(), List.of());
+
+    private final List<CachedObject> objects;
+    private final List<WatchCacheEvent> changes;
+
+    Pending(List<CachedObject> objects, List<WatchCacheEvent> changes) {
+      this.objects = objects;
+      this.changes = changes;
+    }
 
     Stream<CachedObject> all() {
       return Stream.concat(
