@@ -60,7 +60,9 @@ final class ClientListeners {
     List<String> metrics = config.clients().http().metricsUrls();
     try {
       TlsServer.Builder main = builder("--listen-client-urls", config.clients().listen(), identity);
-      main.grpc(services).neverBlocks(neverBlocks).trace(new GrpcCallMemory(memory));
+      main.grpc(services)
+          .neverBlocks(neverBlocks)
+          .grpcAccounts(method -> new GrpcCallMemory(memory, method));
       listeners.add(http.isEmpty() ? main.http(httpHandler) : main, clientAuth, limits);
       if (!http.isEmpty()) {
         TlsServer.Builder httpOnly = builder("--listen-client-http-urls", http, identity);

@@ -3,14 +3,20 @@ package kontiki.kvstore.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.KvClient;
+import kontiki.kvstore.api.pb.KVGrpc;
+import kontiki.kvstore.api.pb.RangeRequest;
+import kontiki.kvstore.api.pb.RequestOp;
+import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.kvstore.api.pb.WatchGrpc;
 import kontiki.kvstore.api.pb.WatchRequest;
@@ -31,6 +41,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends generated requests of all sizes, by gRPC and as JSON, to a member with a heap of 64 MiB.
@@ -112,6 +124,75 @@ class MemoryPressureTest {
           .atMost(TestCluster.TIMEOUT)
           .ignoreException(StatusRuntimeException.class)
           .until(() -> client.leaseGrant(600, 0).getID() != 0);
+    }
+  }
+
+  /** Each request is small on the wire. Parsed, those that are sent together exceed the heap. */
+  @ParameterizedTest
+  @ValueSource(strings = {"operations", "operations as JSON", "unknown fields", "gzip"})
+  void requestsThatGrowWhenTheyAreParsedAreRefused(String shape) throws Exception {
+    URI gateway = URI.create("http://127.0.0.1:" + TestPortAllocator.take(1).getFirst());
+    try (ProcessCluster cluster = startMember(List.of("--listen-client-http-urls=" + gateway));
+        KvClient client = cluster.client(List.of(1), Duration.ofMinutes(1));
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      var kv = KVGrpc.newFutureStub(client.channel());
+      TxnRequest txn = growingTxn(shape);
+      List<Future<?>> calls = new ArrayList<>();
+      for (int i = 0; i < (shape.equals("gzip") ? 300 : 4); i++) {
+        calls.add(
+            switch (shape) {
+              case "operations as JSON" -> postEmptyOperations(http, gateway);
+              case "gzip" -> kv.withCompression("gzip").txn(txn);
+              default -> kv.txn(txn);
+            });
+      }
+
+      List<String> outcomes = calls.stream().map(MemoryPressureTest::outcome).toList();
+
+      assertThat(cluster.readLog(1)).doesNotContain("OutOf", " ERROR ");
+      assertThat(outcomes).allMatch(text -> text.matches("served|.*(too many|too large).*"));
+      assertThat(client.put(ByteString.copyFromUtf8("a"), ByteString.EMPTY).hasHeader()).isTrue();
+    }
+  }
+
+  private static TxnRequest growingTxn(String shape) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    switch (shape) {
+      case "gzip" ->
+          txn.addSuccessBuilder()
+              .getRequestPutBuilder()
+              .setKey(ByteString.copyFromUtf8("a"))
+              .setValue(ByteString.copyFrom(new byte[1 << 20]));
+      case "unknown fields" -> {
+        UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder();
+        var one = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+        IntStream.range(100, 260_000).forEach(number -> fields.addField(number, one));
+        txn.setUnknownFields(fields.build());
+      }
+      default -> {
+        var range = RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance());
+        txn.addAllSuccess(Collections.nCopies(480_000, range.build()));
+      }
+    }
+    return txn.build();
+  }
+
+  private static Future<?> postEmptyOperations(HttpClient http, URI gateway) {
+    String json = "{\"compare\": [" + "{},".repeat(600_000) + "{}]}";
+    return http.sendAsync(
+        HttpRequest.newBuilder(gateway.resolve("/v3/kv/txn"))
+            .POST(HttpRequest.BodyPublishers.ofString(json))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static String outcome(Future<?> call) {
+    try {
+      return Futures.getUnchecked(call) instanceof HttpResponse<?> response
+          ? response.body().toString()
+          : "served";
+    } catch (UncheckedExecutionException failed) {
+      return failed.getCause().toString();
     }
   }
 

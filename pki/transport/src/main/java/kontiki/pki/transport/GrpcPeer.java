@@ -1,22 +1,19 @@
 package kontiki.pki.transport;
 
 import io.grpc.Attributes;
-import io.grpc.Context;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 
 /**
- * The caller of a gRPC method. Read {@link #CONTEXT} inside a call, or {@link #ATTRIBUTE} from
- * {@code ServerCall.getAttributes()} in an interceptor.
+ * The caller of a gRPC method. An interceptor reads {@link #ATTRIBUTE} from {@code
+ * ServerCall.getAttributes()}.
  *
  * @param address the caller's address
  * @param certificates the caller's verified chain, leaf first; empty if it presented none
  */
 public record GrpcPeer(InetSocketAddress address, List<X509Certificate> certificates) {
-  public static final Context.Key<GrpcPeer> CONTEXT = Context.key("kontiki-peer");
-
   public static final Attributes.Key<GrpcPeer> ATTRIBUTE = Attributes.Key.create("kontiki-peer");
 
   public GrpcPeer {

@@ -111,6 +111,17 @@ public final class Headers {
     return builder.add(name, value).build();
   }
 
+  /** Returns a copy without any value of this header. */
+  public Headers without(String name) {
+    Builder others = new Builder();
+    forEach((other, value) -> {
+      if (!other.equalsIgnoreCase(name)) {
+        others.add(other, value);
+      }
+    });
+    return others.build();
+  }
+
   Headers withAll(Headers more) {
     if (more.fields.isEmpty()) {
       return this;

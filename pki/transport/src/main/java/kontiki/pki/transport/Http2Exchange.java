@@ -131,7 +131,7 @@ final class Http2Exchange
         .queue()
         .add(() -> {
           if (end) {
-            connection.writeLastHeaders(stream, head, () -> {});
+            connection.writeLastHeaders(stream, head);
           } else {
             connection.writeHeaders(stream, head);
           }

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import kontiki.pki.transport.internal.grpc.GrpcServerAdapter;
+import kontiki.pki.transport.internal.grpc.GrpcMethods;
 import kontiki.pki.transport.internal.http.Http2ServerConnection;
 import kontiki.pki.transport.internal.http.PlainHttpDetector;
 import kontiki.pki.transport.internal.netty.SocketAddresses;
@@ -50,7 +50,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
   private final @Nullable ReloadingSslContext tls;
   private final TransportLimits limits;
   private final @Nullable HttpHandler http;
-  private final @Nullable GrpcServerAdapter grpc;
+  private final @Nullable GrpcMethods grpc;
   private final AtomicInteger openConnections = new AtomicInteger();
   private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
@@ -61,7 +61,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
       @Nullable ReloadingSslContext tls,
       TransportLimits limits,
       @Nullable HttpHandler http,
-      @Nullable GrpcServerAdapter grpc) {
+      @Nullable GrpcMethods grpc) {
     this.tls = tls;
     this.limits = limits;
     this.http = http;
@@ -143,7 +143,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
           .addLast(
               idle(limits.pingInterval().toMillis(), 0),
               Http2ServerConnection.create(
-                  new Http2StreamRouter(http, grpc, limits, peer, session), limits));
+                  new Http2StreamRouter(http, grpc, limits, peer), limits));
     } else if (http != null) {
       HttpDecoderConfig sizes =
           new HttpDecoderConfig()

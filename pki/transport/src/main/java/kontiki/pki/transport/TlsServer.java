@@ -1,8 +1,6 @@
 package kontiki.pki.transport;
 
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerStreamTracer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -16,13 +14,10 @@ import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import kontiki.pki.transport.internal.grpc.GrpcCallExecutor;
-import kontiki.pki.transport.internal.grpc.GrpcServerAdapter;
+import kontiki.pki.transport.internal.grpc.GrpcMethods;
 import kontiki.pki.transport.internal.http.Http2ServerConnection;
 import kontiki.pki.transport.internal.netty.SocketAddresses;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * closing connections, except those of revoked clients ({@link PeerCertificateMonitor}).
  *
  * <p>Thread-safe. HTTP handlers run on one virtual thread per request. gRPC methods run on virtual
- * threads or the configured executor, with the events of a call delivered one at a time and in
- * order.
+ * threads unless they {@link Builder#neverBlocks never block}, with the events of a call delivered
+ * one at a time and in order.
  */
 public final class TlsServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TlsServer.class);
@@ -59,17 +54,12 @@ public final class TlsServer implements AutoCloseable {
 
   private final List<Channel> listeners;
   private final ServerChannelInitializer initializer;
-  private final @Nullable GrpcServerAdapter grpc;
   private final TransportLimits limits;
 
   private TlsServer(
-      List<Channel> listeners,
-      ServerChannelInitializer initializer,
-      @Nullable GrpcServerAdapter grpc,
-      TransportLimits limits) {
+      List<Channel> listeners, ServerChannelInitializer initializer, TransportLimits limits) {
     this.listeners = listeners;
     this.initializer = initializer;
-    this.grpc = grpc;
     this.limits = limits;
   }
 
@@ -109,9 +99,6 @@ public final class TlsServer implements AutoCloseable {
    */
   public void closeWhenIdle(BooleanSupplier isBusy) {
     listeners.forEach(listener -> listener.close().syncUninterruptibly());
-    if (grpc != null) {
-      grpc.stop();
-    }
     List<Channel> open = List.copyOf(initializer.channels());
     for (Channel channel : open) {
       channel.eventLoop().execute(() -> closeGracefully(channel));
@@ -164,12 +151,10 @@ public final class TlsServer implements AutoCloseable {
     private final List<SocketAddress> addresses = new ArrayList<>();
     private final List<SocketAddress> plain = new ArrayList<>();
     private final List<ServerServiceDefinition> services = new ArrayList<>();
-    private final List<ServerInterceptor> interceptors = new ArrayList<>();
-    private final List<ServerStreamTracer.Factory> tracers = new ArrayList<>();
     private @Nullable TlsIdentity identity;
     private ClientAuth clientAuth = ClientAuth.REQUIRED;
     private @Nullable HttpHandler http;
-    private @Nullable Executor grpcExecutor;
+    private GrpcCallAccount.Factory accounts = _ -> GrpcCallAccount.UNLIMITED;
     private Predicate<String> neverBlocks = _ -> false;
     private TransportLimits limits = TransportLimits.DEFAULT;
 
@@ -215,24 +200,9 @@ public final class TlsServer implements AutoCloseable {
       return this;
     }
 
-    /** Adds an interceptor for all gRPC methods. The last added runs first, as in grpc-java. */
-    public Builder intercept(ServerInterceptor interceptor) {
-      interceptors.add(interceptor);
-      return this;
-    }
-
-    /** Adds a tracer, which sees the bytes of each gRPC call as they arrive. */
-    public Builder trace(ServerStreamTracer.Factory tracer) {
-      tracers.add(tracer);
-      return this;
-    }
-
-    /**
-     * Sets the executor for gRPC methods; the default uses virtual threads. {@code Runnable::run}
-     * runs them on the event loop, which is only safe for methods that never block.
-     */
-    public Builder grpcExecutor(Executor executor) {
-      grpcExecutor = executor;
+    /** Lets the accounts limit the memory of gRPC requests. */
+    public Builder grpcAccounts(GrpcCallAccount.Factory factory) {
+      accounts = factory;
       return this;
     }
 
@@ -261,9 +231,10 @@ public final class TlsServer implements AutoCloseable {
             "a server needs an address, and an HTTP handler or a gRPC service");
       }
       ReloadingSslContext tls = addresses.isEmpty() ? null : sslContext();
-      GrpcServerAdapter grpc = services.isEmpty() ? null : grpcService();
+      GrpcMethods grpc =
+          services.isEmpty() ? null : new GrpcMethods(services, neverBlocks, accounts);
       ServerChannelInitializer initializer = new ServerChannelInitializer(tls, limits, http, grpc);
-      return new TlsServer(bind(initializer), initializer, grpc, limits);
+      return new TlsServer(bind(initializer), initializer, limits);
     }
 
     private ReloadingSslContext sslContext() {
@@ -279,20 +250,6 @@ public final class TlsServer implements AutoCloseable {
             case NONE -> io.netty.handler.ssl.ClientAuth.NONE;
           },
           protocols);
-    }
-
-    private GrpcServerAdapter grpcService() throws IOException {
-      Executor executor = grpcExecutor;
-      GrpcServerAdapter service =
-          new GrpcServerAdapter(
-              services,
-              interceptors,
-              tracers,
-              new GrpcCallExecutor(
-                  executor == null ? Executors.newVirtualThreadPerTaskExecutor() : executor,
-                  neverBlocks));
-      service.start();
-      return service;
     }
 
     private List<Channel> bind(ServerChannelInitializer initializer) throws IOException {

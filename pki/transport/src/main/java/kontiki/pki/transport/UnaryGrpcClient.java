@@ -1,12 +1,10 @@
 package kontiki.pki.transport;
 
 import com.google.common.base.CharMatcher;
-import io.grpc.InternalStatus;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.internal.GrpcUtil;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
@@ -39,8 +37,6 @@ public final class UnaryGrpcClient implements AutoCloseable {
   private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
   private static final AsciiString POST = AsciiString.cached("POST");
   private static final AsciiString HTTPS = AsciiString.cached("https");
-  private static final AsciiString GRPC_STATUS = AsciiString.cached("grpc-status");
-  private static final AsciiString OK = AsciiString.cached("0");
 
   private record Endpoint(AsciiString authority, Http2ConnectionPool connections) {}
 
@@ -134,14 +130,9 @@ public final class UnaryGrpcClient implements AutoCloseable {
   }
 
   private static ByteBuffer message(Http2ClientStream.WholeResponse response) {
-    if (!response.lastHeaders().contains(GRPC_STATUS, OK)) {
-      Metadata trailers = GrpcHeaders.metadata(response.lastHeaders());
-      Status status = trailers.get(InternalStatus.CODE_KEY);
-      throw status == null
-          ? GrpcUtil.httpStatusToGrpcStatus(response.status()).asRuntimeException()
-          : status
-              .withDescription(trailers.get(InternalStatus.MESSAGE_KEY))
-              .asRuntimeException(trailers);
+    Status status = GrpcHeaders.status(response.status(), response.lastHeaders());
+    if (!status.isOk()) {
+      throw status.asRuntimeException(GrpcHeaders.metadata(response.lastHeaders()));
     }
     ByteBuffer body = ByteBuffer.wrap(response.body());
     if (body.remaining() < PREFIX_BYTES || body.get() != 0 || body.getInt() != body.remaining()) {

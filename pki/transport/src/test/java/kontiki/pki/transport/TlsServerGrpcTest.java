@@ -17,6 +17,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -60,7 +61,7 @@ class TlsServerGrpcTest {
   private final AtomicReference<GrpcPeer> peer = new AtomicReference<>();
   private final AtomicReference<Metadata> headers = new AtomicReference<>();
 
-  /** Records the call's peer and headers, and adds a response header. */
+  /** Records the call's peer and headers. */
   private final ServerInterceptor recordingInterceptor =
       new ServerInterceptor() {
         @Override
@@ -68,9 +69,6 @@ class TlsServerGrpcTest {
             ServerCall<A, B> call, Metadata metadata, ServerCallHandler<A, B> next) {
           headers.set(metadata);
           peer.set(call.getAttributes().get(GrpcPeer.ATTRIBUTE));
-          if (call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
-            call.setCompression("gzip");
-          }
           return Contexts.interceptCall(Context.current(), call, metadata, next);
         }
       };
@@ -87,8 +85,7 @@ class TlsServerGrpcTest {
             .listen(new InetSocketAddress("127.0.0.1", 0))
             .identity(pki.server())
             .http(exchange -> exchange.respond(200, "http"))
-            .grpc(List.of(service.definition()))
-            .intercept(recordingInterceptor)
+            .grpc(List.of(ServerInterceptors.intercept(service.definition(), recordingInterceptor)))
             .start();
     channel = GrpcChannels.open(List.of(endpoint()), pki.admin());
   }
@@ -129,19 +126,11 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void supportsGzipInBothDirections() {
-    byte[] message = new byte[100_000];
-    assertThat(unary(channel, message, CallOptions.DEFAULT.withCompression("gzip")))
-        .isEqualTo(message);
-    Metadata.Key<String> encoding =
-        Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
-    AtomicReference<Metadata> responded = new AtomicReference<>();
-    Channel capturing =
-        ClientInterceptors.intercept(
-            channel,
-            MetadataUtils.newCaptureMetadataInterceptor(responded, new AtomicReference<>()));
-    unary(capturing, message, CallOptions.DEFAULT);
-    assertThat(responded.get().get(encoding)).isEqualTo("gzip");
+  void decompressesRequestsUpToTheLimit() {
+    CallOptions gzip = CallOptions.DEFAULT.withCompression("gzip");
+    assertThat(unary(channel, new byte[MESSAGE_LIMIT], gzip)).isEqualTo(new byte[MESSAGE_LIMIT]);
+    assertThatThrownBy(() -> unary(channel, new byte[MESSAGE_LIMIT + 1], gzip))
+        .hasMessageStartingWith("RESOURCE_EXHAUSTED");
   }
 
   @Test

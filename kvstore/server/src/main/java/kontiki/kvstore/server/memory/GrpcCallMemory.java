@@ -1,68 +1,63 @@
 package kontiki.kvstore.server.memory;
 
+import com.google.protobuf.Message;
 import io.grpc.Context;
-import io.grpc.Metadata;
-import io.grpc.ServerStreamTracer;
-import io.grpc.Status;
+import io.grpc.MethodDescriptor;
+import java.nio.ByteBuffer;
 import kontiki.kvstore.mvcc.RefusedException;
+import kontiki.pki.transport.GrpcCallAccount;
 
-/**
- * Gives each gRPC call a {@link CallMemory}, and charges its requests while they arrive. It is a
- * tracer, because an interceptor sees a request only after all of it is in memory.
- */
-public final class GrpcCallMemory extends ServerStreamTracer.Factory {
+/** Gives a gRPC call a {@link CallMemory}, and charges its requests while they arrive. */
+public final class GrpcCallMemory implements GrpcCallAccount {
   /** A write is in memory as a parsed request and as a log entry. */
-  private static final int REQUEST_COPIES = 2;
+  private static final long REQUEST_COPIES = 2;
 
-  private final ClientMemory budget;
+  /** The limit on open calls allows for the objects of a request with few fields. */
+  private static final long FREE_OBJECT_BYTES = 4 << 10;
 
-  public GrpcCallMemory(ClientMemory budget) {
-    this.budget = budget;
+  private final CallMemory memory;
+  private final MethodDescriptor<?, ?> method;
+
+  public GrpcCallMemory(ClientMemory budget, MethodDescriptor<?, ?> method) {
+    memory = new CallMemory(budget, CallMemory.Protocol.GRPC);
+    this.method = method;
   }
 
   @Override
-  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return new Tracer(new CallMemory(budget, CallMemory.Protocol.GRPC));
+  public Context attachTo(Context context) {
+    return memory.attachTo(context);
   }
 
-  private static final class Tracer extends ServerStreamTracer {
-    private final CallMemory memory;
-    private volatile boolean isRequestStream;
+  @Override
+  public void addRequestBytes(int bytes) {
+    charge(bytes * REQUEST_COPIES);
+  }
 
-    Tracer(CallMemory memory) {
-      this.memory = memory;
+  @Override
+  public void addParsedRequest(ByteBuffer request) {
+    if (method.getRequestMarshaller() instanceof MethodDescriptor.PrototypeMarshaller<?> protobuf
+        && protobuf.getMessagePrototype() instanceof Message type) {
+      charge(Math.max(0, ParsedSize.of(request, type.getDescriptorForType()) - FREE_OBJECT_BYTES));
     }
+  }
 
-    @Override
-    public Context filterContext(Context context) {
-      return memory.attachTo(context);
+  private void charge(long bytes) {
+    try {
+      memory.addRequest(bytes);
+    } catch (RefusedException refused) {
+      throw refused.error().asException();
     }
+  }
 
-    @Override
-    public void serverCallStarted(ServerCallInfo<?, ?> call) {
-      isRequestStream = !call.getMethodDescriptor().getType().clientSendsOneMessage();
+  @Override
+  public void requestRead() {
+    if (!method.getType().clientSendsOneMessage()) {
+      memory.releaseRequest();
     }
+  }
 
-    /** The exception makes gRPC drop what it has read, and close the call with that status. */
-    @Override
-    public void inboundWireSize(long bytes) {
-      try {
-        memory.addRequest(bytes * REQUEST_COPIES);
-      } catch (RefusedException refused) {
-        throw refused.error().asException();
-      }
-    }
-
-    @Override
-    public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
-      if (isRequestStream) {
-        memory.releaseRequest();
-      }
-    }
-
-    @Override
-    public void streamClosed(Status status) {
-      memory.close();
-    }
+  @Override
+  public void close() {
+    memory.close();
   }
 }

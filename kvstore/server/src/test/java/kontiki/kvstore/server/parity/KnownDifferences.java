@@ -26,12 +26,6 @@ final class KnownDifferences {
               "UNAVAILABLE: etcdserver: request timed out",
               "etcd's error for a request without a leader, instead of a Go error without a code"),
           new KnownDifference(
-              25,
-              "",
-              "received message larger than max",
-              "message exceeds maximum size",
-              "same code and sizes; the message comes from gRPC for Java"),
-          new KnownDifference(
               34, "create_request", "created: true", "required revision has been compacted", NEWER),
           new KnownDifference(
               38,

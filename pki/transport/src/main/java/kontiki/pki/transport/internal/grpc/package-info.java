@@ -1,4 +1,4 @@
-/** The grpc-java server adapter and the endpoint resolver. Not public API. */
+/** The server side of gRPC calls, and the endpoint resolver of clients. Not public API. */
 @NullMarked
 package kontiki.pki.transport.internal.grpc;
 

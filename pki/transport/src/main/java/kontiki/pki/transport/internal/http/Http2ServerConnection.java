@@ -182,21 +182,13 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
   /**
    * Writes a HEADERS frame that ends the stream, after any flow-controlled data. Called on the
    * event loop.
-   *
-   * @param onSent called once the frame is sent; not called if the stream closes first
    */
-  public void writeLastHeaders(Http2Stream stream, Http2Headers headers, Runnable onSent) {
+  public void writeLastHeaders(Http2Stream stream, Http2Headers headers) {
     if (isClosed(stream)) {
       return;
     }
     ChannelFuture written =
         encoder().writeHeaders(context(), stream.id(), headers, 0, true, context().newPromise());
-    var _ =
-        written.addListener(future -> {
-          if (future.isSuccess()) {
-            onSent.run();
-          }
-        });
     resetIfRequestUnfinished(stream, written);
   }
 
