@@ -58,6 +58,7 @@ class ApiServerMemoryTest {
       List.of(200, 201, 400, 403, 404, 406, 409, 410, 413, 422, 429, 507);
 
   private static final int REQUESTS_PER_BURST = 40;
+  private static final int MAX_FAILURES = 100;
   private static final Pattern REFUSAL = Pattern.compile("TooManyRequests|NotFound");
 
   /** In place of a status code: the server aborted a list, whose objects had changed too much. */
@@ -92,7 +93,6 @@ class ApiServerMemoryTest {
       List<Future<Boolean>> results = threads.invokeAll(clients);
 
       System.out.println("responses=" + counts);
-      failures.forEach(System.out::println);
       assertThat(plane.logLinesWith("MemoryError")).isEmpty();
       for (Future<Boolean> client : results) {
         assertThat(client.get()).isTrue();
@@ -107,7 +107,7 @@ class ApiServerMemoryTest {
   /** Leaves each burst of reads unread while it sends some other requests. */
   private void sendUntil(
       long endNanos, SizedRequestGenerator generator, LoopbackControlPlane plane, HttpsClient https)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     var client = new Client(https, plane.client.server());
     TlsIdentity identity = TestClient.admin(plane.pki);
     for (int round = 0; System.nanoTime() - endNanos < 0; round++) {
@@ -123,9 +123,11 @@ class ApiServerMemoryTest {
           int code = client.check(generator.next());
           counts.merge(code == ABORTED ? "aborted" : Integer.toString(code), 1, Integer::sum);
         }
-      } catch (AssertionError e) {
+      } catch (AssertionError | IOException e) {
         // A long run goes on, and reports all unexpected responses at its end.
-        failures.add(String.valueOf(e.getMessage()));
+        failures.add(burst + ": " + e);
+        System.out.println("failed: " + burst + ": " + e);
+        assertThat(failures).hasSizeLessThan(MAX_FAILURES);
       }
     }
   }
@@ -267,7 +269,8 @@ class ApiServerMemoryTest {
 
   /** Kubernetes' limit on copied bytes would stop this patch only after a million objects. */
   @Test
-  void refusesAJsonPatchBeforeItsCopiesFillTheHeap(@TempDir Path directory) throws Exception {
+  void refusesSmallRequestsBeforeTheirCopiesOrErrorsFillTheHeap(@TempDir Path directory)
+      throws Exception {
     try (LoopbackControlPlane plane = new LoopbackControlPlane(directory, Optional.empty());
         HttpsClient https = HttpsClient.create(TestClient.admin(plane.pki))) {
       plane.startApiServer();
@@ -281,6 +284,15 @@ class ApiServerMemoryTest {
           new SizedRequestGenerator.Request(
               "PATCH", note.object, note.object, "application/json-patch+json", doublings);
       assertThat(client.check(patch)).isEqualTo(413);
+
+      // With all of its 90,000 errors, the response would exceed the memory for unread responses.
+      String roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/n0/roles";
+      String role =
+          "{\"metadata\": {\"name\": \"r\"}, \"rules\": [" + "{},".repeat(29_999) + "{}]}";
+      var create =
+          new SizedRequestGenerator.Request(
+              "POST", roles, roles + "/r", "application/json", role.getBytes(UTF_8));
+      assertThat(client.check(create)).isEqualTo(422);
     }
   }
 

@@ -29,6 +29,9 @@ final class UnreadRequests implements AutoCloseable {
   /** Enough for a Status. The window is never replenished. */
   private static final int WINDOW_BYTES = 600;
 
+  /** The server disconnects a client that has more than 128 HTTP/1.1 requests waiting. */
+  private static final int MAX_PIPELINED = 128;
+
   private static final int DATA = 0;
   private static final int HEADERS = 1;
   private static final int RST_STREAM = 3;
@@ -67,7 +70,7 @@ final class UnreadRequests implements AutoCloseable {
     String request =
         "GET %s HTTP/1.1\r\nhost: test\r\naccept: %s\r\nimpersonate-user: %s\r\nimpersonate-group: system:masters\r\n\r\n"
             .formatted(burst.path(), burst.accept(), burst.user());
-    requests.out.writeBytes(request.repeat(burst.count()));
+    requests.out.writeBytes(request.repeat(Math.min(burst.count(), MAX_PIPELINED)));
     requests.out.flush();
     if (requests.socket.getInputStream().read() < 0) {
       throw new IOException("no response to " + burst);

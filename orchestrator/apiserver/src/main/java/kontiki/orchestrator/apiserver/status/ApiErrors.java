@@ -21,6 +21,8 @@ public final class ApiErrors {
   /** As in kube-apiserver. */
   private static final int MAX_UNREADABLE_CAUSES = 100;
 
+  private static final int MAX_INVALID_CAUSES = 1_000;
+
   private static final String RAISE_HEAP =
       "run 'kontiki up --jvm-options control-plane=-XmxSIZE' on its host, which restarts it with a"
           + " larger heap (if you start it yourself, set KONTIKI_JVM_OPTIONS=-XmxSIZE)";
@@ -94,8 +96,11 @@ public final class ApiErrors {
             + " again");
   }
 
+  /** Lists only the first errors, because those of a small request can take many megabytes. */
   public static StatusException invalid(
-      String group, String kind, String name, List<FieldError> errors) {
+      String group, String kind, String name, List<FieldError> all) {
+    List<FieldError> errors = all.subList(0, Math.min(all.size(), MAX_INVALID_CAUSES));
+    int omitted = all.size() - errors.size();
     JsonArray causes = new JsonArray(errors.size());
     for (FieldError error : errors) {
       causes.append(
@@ -107,7 +112,12 @@ public final class ApiErrors {
     return new StatusException(
         422,
         "Invalid",
-        qualified(group, kind) + " \"" + name + "\" is invalid: " + FieldError.all(errors),
+        qualified(group, kind)
+            + " \""
+            + name
+            + "\" is invalid: "
+            + FieldError.all(errors)
+            + (omitted > 0 ? " (and " + omitted + " more)" : ""),
         details(name, group, kind).put("causes", causes));
   }
 
