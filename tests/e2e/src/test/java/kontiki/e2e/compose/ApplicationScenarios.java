@@ -121,7 +121,7 @@ public abstract class ApplicationScenarios {
   @Test
   void aPodThatTheKubeletRejectsFailsUpAndIsNotCreatedAgain() {
     Project rejected = Project.named(host, "rejected");
-    Project unsafe = rejected.withServices("vpn: {<<: *kubia, sysctls: [net.ipv4.ip_forward=1]}");
+    Project unsafe = rejected.withServices("vpn: {<<: *kubia, sysctls: [kernel.msgmax=9000]}");
     unsafe.compose(UP).fails("forbidden sysctl.*scaled to zero");
 
     rejected.withServices("vpn: *kubia").compose(UP).succeeds();
