@@ -88,6 +88,8 @@
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId><version>${project.version}</version></dependency>

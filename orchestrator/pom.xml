@@ -9,6 +9,8 @@
     <module>api</module>
     <module>logs</module>
     <module>client</module>
+    <module>objects</module>
+    <module>component</module>
     <module>apiserver</module>
     <module>controllers</module>
     <module>scheduler</module>

@@ -7,6 +7,8 @@
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-base</artifactId></dependency>

@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId></dependency>

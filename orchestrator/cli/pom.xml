@@ -8,6 +8,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>

@@ -9,6 +9,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>

@@ -8,6 +8,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-base</artifactId></dependency>

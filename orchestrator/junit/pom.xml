@@ -72,6 +72,8 @@
                 <relocation><pattern>kontiki.orchestrator.apiserver.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.apiserver.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.orchestrator.cli.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.cli.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.orchestrator.client.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.client.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.component.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.component.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.objects.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.objects.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.orchestrator.controllers.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.controllers.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.orchestrator.embedded.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.embedded.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.orchestrator.scheduler.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.scheduler.</shadedPattern></relocation>

@@ -27,6 +27,8 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-federation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId><scope>test</scope></dependency>

@@ -12,6 +12,8 @@
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>

@@ -11,6 +11,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-objects</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>

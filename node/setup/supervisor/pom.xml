@@ -10,6 +10,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-component</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>

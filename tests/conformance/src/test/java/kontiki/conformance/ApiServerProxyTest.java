@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
+import kontiki.pki.transport.Headers;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,7 +105,7 @@ class ApiServerProxyTest {
     String whole = "/api/v1/namespaces/" + space.name() + "/" + path;
     return space
         .admin()
-        .raw(new ApiRequest(verb, whole, Map.of(), null, ApiRequest.DEFAULT_TIMEOUT));
+        .raw(new ApiRequest(verb, whole, Headers.empty(), null, ApiRequest.DEFAULT_TIMEOUT));
   }
 
   private static String text(ApiTransport.Answer response) throws IOException {

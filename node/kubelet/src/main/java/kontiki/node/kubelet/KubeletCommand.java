@@ -23,7 +23,7 @@ import kontiki.node.kubelet.topology.TopologyManager;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.orchestrator.client.OomScoreAdj;
+import kontiki.orchestrator.component.OomScoreAdj;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

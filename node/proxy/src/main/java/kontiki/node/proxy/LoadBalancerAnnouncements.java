@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * Elects the node that announces each LoadBalancer Service IP on the node network. Every proxy

@@ -23,9 +23,9 @@ import kontiki.node.proxy.network.WireGuardKeys;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.ConflictAgeOrder;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.UserText;
+import kontiki.orchestrator.objects.network.ConflictAgeOrder;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.UserText;
 
 /**
  * Decides which of the pod CIDRs, addresses and WireGuard keys that Nodes claim are accepted. A

@@ -20,9 +20,9 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.ConflictAgeOrder;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.ConflictAgeOrder;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * Decides which externalIPs and load balancer IPs Services may use, in every proxy mode.

@@ -12,7 +12,7 @@ import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Extracts the values that the proxy needs from Services, EndpointSlices and Nodes. Pure; never

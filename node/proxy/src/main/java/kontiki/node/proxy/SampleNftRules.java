@@ -12,8 +12,8 @@ import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.PolicyPod;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /** A small example cluster's nftables rules, to check that a host's nft and kernel load them. */
 public final class SampleNftRules {

@@ -18,9 +18,9 @@ import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.orchestrator.client.network.UserText;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
+import kontiki.orchestrator.objects.network.UserText;
 import org.jspecify.annotations.Nullable;
 
 /** One Service's parsed endpoints in one IP family. An invalid slice affects no others. Pure. */

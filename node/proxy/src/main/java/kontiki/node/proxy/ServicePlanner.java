@@ -22,7 +22,7 @@ import kontiki.node.proxy.rules.RejectedProxyRuleFinder;
 import kontiki.node.proxy.rules.RulesRejectedException;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
-import kontiki.orchestrator.client.network.ConflictAgeOrder;
+import kontiki.orchestrator.objects.network.ConflictAgeOrder;
 
 /**
  * Computes one node's plans for all Services. Each Service is translated separately, and again only

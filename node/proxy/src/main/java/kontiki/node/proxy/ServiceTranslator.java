@@ -15,11 +15,11 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.orchestrator.client.network.UserText;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
+import kontiki.orchestrator.objects.network.UserText;
 import org.jspecify.annotations.Nullable;
 
 /**

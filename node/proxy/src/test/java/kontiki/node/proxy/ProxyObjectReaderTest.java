@@ -13,7 +13,7 @@ import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 import org.junit.jupiter.api.Test;
 
 class ProxyObjectReaderTest {

@@ -9,7 +9,7 @@ import kontiki.orchestrator.cli.reach.ConnectionReport;
 import kontiki.orchestrator.cli.reach.ConnectionReport.Result;
 import kontiki.orchestrator.cli.reach.ConnectionReport.Verdict;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /** Checks connections with the code of the proxy and the gateway. Stateless. */
 public final class ClusterConnectionChecker implements ConnectionChecker {

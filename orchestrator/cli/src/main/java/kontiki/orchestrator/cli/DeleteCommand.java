@@ -18,6 +18,7 @@ import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
+import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -168,7 +169,11 @@ final class DeleteCommand extends AbstractCtlCommand {
                           .client()
                           .send(
                               new ApiRequest(
-                                  "DELETE", path, Map.of(), null, ApiRequest.DEFAULT_TIMEOUT)),
+                                  "DELETE",
+                                  path,
+                                  Headers.empty(),
+                                  null,
+                                  ApiRequest.DEFAULT_TIMEOUT)),
                       StandardCharsets.UTF_8)
                   .strip());
       return 0;

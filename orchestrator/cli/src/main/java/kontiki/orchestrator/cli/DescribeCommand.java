@@ -11,6 +11,7 @@ import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectDescriber;
+import kontiki.orchestrator.client.ApiRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -94,7 +95,7 @@ final class DescribeCommand extends AbstractCtlCommand {
             session,
             events.path(namespace == null ? "default" : namespace)
                 + "?fieldSelector="
-                + CtlApiConnection.urlEncode(fields),
+                + ApiRequest.escape(fields),
             CtlApiConnection.JSON)
         .objects("items");
   }

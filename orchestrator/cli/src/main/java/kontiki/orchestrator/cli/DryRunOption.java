@@ -4,6 +4,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ObjectPatch;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.PatchType;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -52,9 +53,7 @@ public class DryRunOption {
 
   /** Returns the query string of a write request. */
   public String query(String fieldManager) {
-    return "?fieldManager="
-        + CtlApiConnection.urlEncode(fieldManager)
-        + (isDryRun() ? "&dryRun=All" : "");
+    return "?fieldManager=" + ApiRequest.escape(fieldManager) + (isDryRun() ? "&dryRun=All" : "");
   }
 
   /** Returns the suffix that marks an outcome as a dry run. */

@@ -1,10 +1,6 @@
 package kontiki.orchestrator.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +24,9 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 import kontiki.orchestrator.logs.EventFields;
 import kontiki.orchestrator.logs.EventQuery;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +140,7 @@ final class EventsCommand extends AbstractCtlCommand {
                 session,
                 ResourceDiscovery.EVENTS.path(namespace)
                     + "?fieldSelector="
-                    + CtlApiConnection.urlEncode(selector),
+                    + ApiRequest.escape(selector),
                 version,
                 query);
         Thread.sleep(RECONNECT_DELAY);
@@ -245,24 +243,21 @@ final class EventsCommand extends AbstractCtlCommand {
       throws IOException {
     String version = from;
     String url =
-        path
-            + "&watch=true&allowWatchBookmarks=true&resourceVersion="
-            + CtlApiConnection.urlEncode(from);
-    try (ApiTransport.Answer response = session.stream(url, CtlApiConnection.JSON);
-        BufferedReader lines = new BufferedReader(new InputStreamReader(response.body(), UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject change = CtlApiConnection.parseWatchEvent(line);
-        JsonObject event = change.ensureObject("object");
-        String type = change.string("type", "");
-        if (type.equals("ERROR")) {
-          throw new IOException(
-              "the watch failed; run the command again: " + event.string("message", ""));
-        }
+        path + "&watch=true&allowWatchBookmarks=true&resourceVersion=" + ApiRequest.escape(from);
+    try (Watch<JsonObject> watch = session.watch(url, CtlApiConnection.JSON)) {
+      for (WatchEvent<JsonObject> change = watch.next(); change != null; change = watch.next()) {
+        JsonObject event = change.object();
         version = event.ensureObject("metadata").string("resourceVersion", version);
-        if ((type.equals("ADDED") || type.equals("MODIFIED")) && query.matches(event)) {
+        if ((change.type() == WatchEvent.Type.ADDED || change.type() == WatchEvent.Type.MODIFIED)
+            && query.matches(event)) {
           print(List.of(event));
         }
       }
+    } catch (ApiException e) {
+      if (e.isGone()) {
+        throw new IOException("the watch failed; run the command again: " + e.getMessage(), e);
+      }
+      throw e;
     }
     return version;
   }

@@ -1,10 +1,7 @@
 package kontiki.orchestrator.cli;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -18,7 +15,9 @@ import kontiki.orchestrator.cli.output.JsonPathSorter;
 import kontiki.orchestrator.cli.output.MultiClusterTablePrinter;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.cli.output.TableFormatter;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -356,18 +355,12 @@ final class GetCommand extends AbstractCtlCommand {
     TableFormatter.Style style = initial.found() ? first.withoutHeaders() : first;
     List<JsonObject> columns = List.of();
     String path = path(session, target, "watch=1&resourceVersion=" + initial.version() + "&");
-    try (ApiTransport.Answer response =
-            session.stream(path, printer == null ? CtlApiConnection.TABLE : CtlApiConnection.JSON);
-        BufferedReader lines =
-            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlApiConnection.parseWatchEvent(line);
-        JsonObject object = event.object("object");
-        if (object == null || "BOOKMARK".equals(event.string("type"))) {
+    try (Watch<JsonObject> changes =
+        session.watch(path, printer == null ? CtlApiConnection.TABLE : CtlApiConnection.JSON)) {
+      for (WatchEvent<JsonObject> event = changes.next(); event != null; event = changes.next()) {
+        JsonObject object = event.object();
+        if (event.type() == WatchEvent.Type.BOOKMARK) {
           continue;
-        }
-        if ("ERROR".equals(event.string("type"))) {
-          throw new IOException("the watch failed: " + object.string("message", ""));
         }
         if (printer == null) {
           // Kubernetes sends the column definitions only in the first event.
@@ -394,14 +387,14 @@ final class GetCommand extends AbstractCtlCommand {
     }
     path.append(target.resource().path(namespace)).append('?').append(query);
     if (selector != null) {
-      path.append("labelSelector=").append(CtlApiConnection.urlEncode(selector)).append('&');
+      path.append("labelSelector=").append(ApiRequest.escape(selector)).append('&');
     }
     String fields =
         target.name().isPresent()
             ? PagedList.fieldEquals("metadata.name", target.name().get())
             : fieldSelector;
     if (fields != null) {
-      path.append("fieldSelector=").append(CtlApiConnection.urlEncode(fields)).append('&');
+      path.append("fieldSelector=").append(ApiRequest.escape(fields)).append('&');
     }
     path.setLength(path.length() - 1);
     return path.toString();

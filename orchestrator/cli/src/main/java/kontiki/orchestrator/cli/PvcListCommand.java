@@ -14,7 +14,8 @@ import kontiki.orchestrator.cli.history.DeletedVolumeClient;
 import kontiki.orchestrator.cli.history.DeletedVolumeClient.DeletedVolume;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +78,7 @@ final class PvcListCommand extends AbstractCtlCommand {
       String root =
           allNamespaces
               ? "/api/v1/"
-              : "/api/v1/namespaces/" + CtlApiConnection.urlEncode(session.namespace()) + "/";
+              : "/api/v1/namespaces/" + ApiRequest.escape(session.namespace()) + "/";
       List<JsonObject> claims = list(session, root + "persistentvolumeclaims");
       if (claims.isEmpty()) {
         err()
@@ -89,8 +90,7 @@ final class PvcListCommand extends AbstractCtlCommand {
       CtlPvcUsageTable table = new CtlPvcUsageTable(volumes(session), list(session, root + "pods"));
       for (String node : table.nodes()) {
         try {
-          String path =
-              "/api/v1/nodes/" + CtlApiConnection.urlEncode(node) + "/proxy/stats/summary";
+          String path = "/api/v1/nodes/" + ApiRequest.escape(node) + "/proxy/stats/summary";
           table.addVolumeStats(session.get(path));
         } catch (ApiException e) {
           err().println("cannot get the volume stats of node " + node + ": " + e.getMessage());

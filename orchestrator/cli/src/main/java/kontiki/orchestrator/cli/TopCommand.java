@@ -15,6 +15,7 @@ import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -112,8 +113,7 @@ final class TopCommand {
       if (name != null) {
         return List.of(session.get(collection + "/" + ResourceDiscovery.segment("name", name)));
       }
-      String query =
-          selector == null ? "" : "?labelSelector=" + CtlApiConnection.urlEncode(selector);
+      String query = selector == null ? "" : "?labelSelector=" + ApiRequest.escape(selector);
       try {
         return session.get(collection + query).objects("items");
       } catch (ApiException e) {
@@ -130,8 +130,7 @@ final class TopCommand {
       rejectNameWithSelector();
       String path =
           name == null ? collection : collection + "/" + ResourceDiscovery.segment("name", name);
-      String labels =
-          selector == null ? "" : "&labelSelector=" + CtlApiConnection.urlEncode(selector);
+      String labels = selector == null ? "" : "&labelSelector=" + ApiRequest.escape(selector);
       JsonObject response = session.get(path + "?history=true" + labels);
       if (!response.string("kind", "").equals("UsageHistory")) {
         throw new IllegalStateException(
@@ -250,8 +249,7 @@ final class TopCommand {
             "--history cannot be used with --containers: the history is kept for whole pods");
       }
       try (CtlApiConnection session = cluster.open()) {
-        String scope =
-            allNamespaces ? "" : "/namespaces/" + CtlApiConnection.urlEncode(session.namespace());
+        String scope = allNamespaces ? "" : "/namespaces/" + ApiRequest.escape(session.namespace());
         if (history) {
           return printHistory(session, METRICS + scope + "/pods", allNamespaces);
         }

@@ -7,13 +7,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import kontiki.base.time.Poller;
 import kontiki.orchestrator.client.internal.transport.FailoverTransport;
 import kontiki.orchestrator.client.internal.transport.HttpTransport;
 import kontiki.orchestrator.client.internal.transport.ProgressTracker;
+import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -24,8 +24,8 @@ import tools.jackson.core.JacksonException;
  * not after a timeout. {@link #close} cancels in-flight requests. Thread-safe.
  */
 public final class ApiClient implements AutoCloseable {
-  /** The maximum size of a response that is read into memory. */
-  public static final int MAX_ANSWER_BYTES = 512 << 20;
+  /** The default for the maximum size of a response that is read into memory. */
+  public static final int MAX_ANSWER_BYTES = 256 << 20;
 
   /** The maximum number of attempts per request. */
   public static final int MAX_TRIES = 4;
@@ -40,6 +40,7 @@ public final class ApiClient implements AutoCloseable {
   private final ApiTransport transport;
   private final RateLimiter limiter;
   private final Consumer<List<String>> warningHeaders;
+  private final int maxResponseBytes;
 
   /** Creates a client without a rate limit over the given transport. */
   public ApiClient(ApiTransport transport) {
@@ -47,19 +48,28 @@ public final class ApiClient implements AutoCloseable {
   }
 
   public ApiClient(ApiTransport transport, RateLimiter limiter) {
-    this(transport, limiter, _ -> {});
+    this(transport, limiter, _ -> {}, MAX_ANSWER_BYTES);
   }
 
   private ApiClient(
-      ApiTransport transport, RateLimiter limiter, Consumer<List<String>> warningHeaders) {
+      ApiTransport transport,
+      RateLimiter limiter,
+      Consumer<List<String>> warningHeaders,
+      int maxResponseBytes) {
     this.transport = transport;
     this.limiter = limiter;
     this.warningHeaders = warningHeaders;
+    this.maxResponseBytes = maxResponseBytes;
   }
 
   /** Returns a client for the same connections that reports each response's Warning headers. */
   public ApiClient withWarningHeaders(Consumer<List<String>> listener) {
-    return new ApiClient(transport, limiter, listener);
+    return new ApiClient(transport, limiter, listener, maxResponseBytes);
+  }
+
+  /** Returns a client for the same connections that reads no larger response into memory. */
+  public ApiClient withMaxResponseBytes(int bytes) {
+    return new ApiClient(transport, limiter, warningHeaders, bytes);
   }
 
   /**
@@ -125,6 +135,11 @@ public final class ApiClient implements AutoCloseable {
   /** Returns a client for the given resource that decodes objects as the given type. */
   public <T extends HasMetadata> Resource<T> resource(ResourceRef ref, Class<T> type) {
     return new Resource<>(this, ref, type, null, false);
+  }
+
+  /** Returns a client for objects of any kind, as JSON. */
+  public UnstructuredClient unstructured() {
+    return new UnstructuredClient(this);
   }
 
   /** Sends a GET request for any path, such as {@code /version}, and returns the body. */
@@ -195,12 +210,13 @@ public final class ApiClient implements AutoCloseable {
       @Nullable String contentType,
       byte @Nullable [] body,
       Duration timeout) {
-    try (ApiTransport.Answer response = raw(request(method, path, contentType, body, timeout))) {
-      byte[] bytes = readAll(response);
-      if (response.status() < 300) {
-        return bytes;
-      }
-      throw exceptionFor(response.status(), bytes);
+    return sendOnce(request(method, path, contentType, body, timeout));
+  }
+
+  /** Like {@link #send}, without retries. */
+  public byte[] sendOnce(ApiRequest request) {
+    try (ApiTransport.Answer response = open(request)) {
+      return readAll(response);
     }
   }
 
@@ -210,10 +226,10 @@ public final class ApiClient implements AutoCloseable {
       @Nullable String contentType,
       byte @Nullable [] body,
       Duration timeout) {
-    Map<String, String> headers =
+    Headers headers =
         contentType == null
-            ? Map.of("Accept", "application/json")
-            : Map.of("Accept", "application/json", "Content-Type", contentType);
+            ? Headers.of("Accept", "application/json")
+            : Headers.of("Accept", "application/json", "Content-Type", contentType);
     return new ApiRequest(method, path, headers, body, timeout);
   }
 
@@ -260,8 +276,8 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Opens a streaming response, or throws if it has an error status. */
-  ApiTransport.Answer open(ApiRequest request) {
+  /** Opens a streaming response, or throws if it has an error status. Closing it cancels it. */
+  public ApiTransport.Answer open(ApiRequest request) {
     ApiTransport.Answer response = raw(request);
     if (response.status() < 300) {
       return response;
@@ -273,9 +289,13 @@ public final class ApiClient implements AutoCloseable {
 
   private byte[] readAll(ApiTransport.Answer response) {
     try {
-      byte[] bytes = response.body().readNBytes(MAX_ANSWER_BYTES);
-      if (bytes.length == MAX_ANSWER_BYTES) {
-        throw new IOException("the response is larger than " + MAX_ANSWER_BYTES + " bytes");
+      byte[] bytes = response.body().readNBytes(maxResponseBytes);
+      if (bytes.length == maxResponseBytes) {
+        throw new ApiException(
+            413,
+            "TooLarge",
+            "the response exceeds %d MiB: choose a namespace or a selector"
+                .formatted(maxResponseBytes >> 20));
       }
       return bytes;
     } catch (IOException e) {

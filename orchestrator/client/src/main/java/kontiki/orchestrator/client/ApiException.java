@@ -1,6 +1,8 @@
 package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.Status;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,17 @@ public final class ApiException extends RuntimeException {
         message == null ? "the API server returned no error message" : message,
         status,
         null);
+  }
+
+  static <T> Optional<T> emptyIfNotFound(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (ApiException e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** Returns the HTTP status code, or 0 if there was no response. */

@@ -1,9 +1,10 @@
 package kontiki.orchestrator.client;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.regex.Pattern;
+import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout how long to wait for the response headers; a streamed body may take longer
  */
 public record ApiRequest(
-    String method,
-    String path,
-    Map<String, String> headers,
-    byte @Nullable [] body,
-    Duration timeout) {
+    String method, String path, Headers headers, byte @Nullable [] body, Duration timeout) {
   /** The default time to wait for the response headers. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -29,14 +26,9 @@ public record ApiRequest(
    */
   private static final Pattern UNNAMED = Pattern.compile("[^?]*/\\.{0,2}(/|\\?|$)");
 
-  /** Not compact, because javac would omit the body's annotation from the class file. */
   // Not a compact constructor: its class file would lose the annotation that NullAway needs.
   public ApiRequest(
-      String method,
-      String path,
-      Map<String, String> headers,
-      byte @Nullable [] body,
-      Duration timeout) {
+      String method, String path, Headers headers, byte @Nullable [] body, Duration timeout) {
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException("a request path must start with a slash: " + path);
     }
@@ -45,14 +37,15 @@ public record ApiRequest(
     }
     this.method = method;
     this.path = path;
-    this.headers = Map.copyOf(headers);
+    this.headers = headers;
     this.body = body;
     this.timeout = timeout;
   }
 
   /** Returns a GET request that accepts JSON. */
   public static ApiRequest get(String path) {
-    return new ApiRequest("GET", path, Map.of("Accept", "application/json"), null, DEFAULT_TIMEOUT);
+    return new ApiRequest(
+        "GET", path, Headers.of("Accept", "application/json"), null, DEFAULT_TIMEOUT);
   }
 
   /** Returns a request that has a body of the given content type and accepts JSON. */
@@ -60,16 +53,27 @@ public record ApiRequest(
     return new ApiRequest(
         method,
         path,
-        Map.of("Accept", "application/json", "Content-Type", contentType),
+        Headers.of("Accept", "application/json", "Content-Type", contentType),
         body,
         DEFAULT_TIMEOUT);
   }
 
   /** Returns a copy with the header set, replacing any existing value. */
   public ApiRequest withHeader(String name, String value) {
-    Map<String, String> more = new LinkedHashMap<>(headers);
-    more.put(name, value);
-    return new ApiRequest(method, path, more, body, timeout);
+    return withHeaders(headers.without(name).with(name, value));
+  }
+
+  public ApiRequest withHeaders(Headers newHeaders) {
+    return new ApiRequest(method, path, newHeaders, body, timeout);
+  }
+
+  ApiRequest withPath(String newPath) {
+    return new ApiRequest(method, newPath, headers, body, timeout);
+  }
+
+  /** Escapes a segment of a path, or a value in a query. */
+  public static String escape(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   public ApiRequest withTimeout(Duration newTimeout) {

@@ -1,10 +1,7 @@
 package kontiki.orchestrator.client;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.Objects;
 import kontiki.orchestrator.client.internal.kubeconfig.ExecPlugin;
 import kontiki.orchestrator.client.internal.transport.ReadTimeout;
@@ -34,7 +31,7 @@ public final class ContextClient implements AutoCloseable {
   private TlsIdentity presented;
   private Http1Client http1;
 
-  /** For upgrades and the JDK's request type; created on first use. */
+  /** For upgrades; created on first use. */
   private @Nullable HttpsClient jdkClient;
 
   /** The plugin's certificate that the client presents; empty if none. */
@@ -101,23 +98,18 @@ public final class ContextClient implements AutoCloseable {
   /** Sends a request with the credentials, and waits for the response headers. */
   public Http2Client.Response send(ApiRequest request, String userAgent)
       throws IOException, InterruptedException {
-    Headers.Builder headers = Headers.builder().add("user-agent", userAgent);
-    request.headers().forEach(headers::add);
+    Headers headers = request.headers().with("user-agent", userAgent);
     byte[] body = Objects.requireNonNullElse(request.body(), NO_BODY);
     if (http2 != null && !serverLacksHttp2) {
       try {
         return http2.send(
-            request.method(),
-            request.path(),
-            withToken(headers.build(), null),
-            body,
-            request.timeout());
+            request.method(), request.path(), withToken(headers, null), body, request.timeout());
       } catch (Http2Client.Http2UnsupportedException e) {
         serverLacksHttp2 = true;
       }
     }
     ExecPlugin.Credential credential = plugin == null ? null : plugin.credential();
-    Headers all = withToken(headers.build(), credential);
+    Headers all = withToken(headers, credential);
     var timeouts = new Http1Client.Timeouts(request.timeout(), ReadTimeout.of(request));
     Http2Client.Response response =
         http1(credential).send(request.method(), request.path(), all, body, timeouts);
@@ -128,29 +120,9 @@ public final class ContextClient implements AutoCloseable {
   private Headers withToken(Headers headers, ExecPlugin.@Nullable Credential credential)
       throws IOException {
     String token = token(credential);
-    if (token == null) {
-      return headers;
-    }
-    Headers.Builder all = Headers.builder().add("authorization", "Bearer " + token);
-    headers.forEach((name, value) -> {
-      if (!name.equals("authorization")) {
-        all.add(name, value);
-      }
-    });
-    return all.build();
-  }
-
-  /** Adds the credentials to a request for {@link #server}, and sends it. */
-  public HttpResponse<InputStream> send(HttpRequest.Builder request)
-      throws IOException, InterruptedException {
-    ExecPlugin.Credential credential = plugin == null ? null : plugin.credential();
-    String token = token(credential);
-    if (token != null) {
-      request.setHeader("Authorization", "Bearer " + token);
-    }
-    HttpResponse<InputStream> response = jdkClient(credential).send(request.build());
-    observe(response.statusCode(), credential);
-    return response;
+    return token == null
+        ? headers
+        : headers.without("authorization").with("authorization", "Bearer " + token);
   }
 
   /** Adds the credentials to the headers, and requests a protocol upgrade on a new connection. */

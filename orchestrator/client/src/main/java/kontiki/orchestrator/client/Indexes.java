@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
-import kontiki.orchestrator.client.volume.Claims;
 
 /** Names and functions of the indexes that most controllers need. See {@link Informer#index}. */
 public final class Indexes {
@@ -34,12 +33,6 @@ public final class Indexes {
   public static List<String> claim(PersistentVolume volume) {
     ObjectReference claim = volume.getSpec() == null ? null : volume.getSpec().getClaimRef();
     return claim == null ? List.of() : List.of(Store.key(claim.getNamespace(), claim.getName()));
-  }
-
-  public static List<String> claims(Pod pod) {
-    return Claims.of(pod).stream()
-        .map(name -> Store.key(pod.getMetadata().getNamespace(), name))
-        .toList();
   }
 
   public static List<String> nodeName(Pod pod) {

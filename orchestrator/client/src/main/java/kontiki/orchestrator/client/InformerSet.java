@@ -104,7 +104,7 @@ public final class InformerSet implements AutoCloseable {
    * Like {@link #awaitSync}, but does not wait for a kind that has an unreadable object, unless it
    * is Pod or Node. See {@link Store} for what controllers get from such a kind.
    */
-  boolean awaitReadableKinds(Duration timeout) throws InterruptedException {
+  public boolean awaitReadableKinds(Duration timeout) throws InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();
     for (Informer<?> informer : informers) {
       while (delaysStart(informer) && !informer.awaitSync(READ_ERROR_POLL_INTERVAL)) {
@@ -117,7 +117,7 @@ public final class InformerSet implements AutoCloseable {
   }
 
   /** Returns the names of the resources that {@link #awaitReadableKinds} waits for. */
-  List<String> delayingStart() {
+  public List<String> delayingStart() {
     return informers.stream().filter(InformerSet::delaysStart).map(Informer::name).toList();
   }
 

@@ -1,15 +1,10 @@
 package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import kontiki.base.time.MonotonicClock;
@@ -66,18 +61,16 @@ public final class LeaderElector implements AutoCloseable {
   private final String identity;
   private final Timing timing;
   private final Listener listener;
-  private final InstantSource clock;
+  private final LeaseLock lock;
   private final InstantSource monotonic;
   private final RandomGenerator random;
-  private @Nullable LeaseSpec observed;
-  private Instant observedAt = Instant.MIN;
   private volatile Instant renewedAt = Instant.MIN;
 
   /** When the last successful attempt began. No standby saw the renewal before that. */
   private volatile Instant renewalSentAt = Instant.MIN;
 
   private volatile boolean leading;
-  private @Nullable Lease held;
+  private LeaseLock.@Nullable State held;
   private volatile @Nullable Thread runThread;
   private volatile boolean closed;
   private long failures;
@@ -96,7 +89,8 @@ public final class LeaderElector implements AutoCloseable {
     this.identity = identity;
     this.timing = timing;
     this.listener = listener;
-    this.clock = clock;
+    this.lock =
+        new LeaseLock(LeaseLock.Storage.of(this::leasesWithTimeout), name, timing.lease(), clock);
     this.monotonic = MonotonicClock.of(clock);
     this.random = random;
   }
@@ -137,7 +131,7 @@ public final class LeaderElector implements AutoCloseable {
    * Returns whether this process leads, and no standby can take over for some time yet: half the
    * difference between the lease duration and the renew deadline. Never blocks.
    */
-  boolean isOnlyLeader() {
+  public boolean isOnlyLeader() {
     Duration safe = timing.lease().plus(timing.renewDeadline()).dividedBy(2);
     return leading && monotonic.instant().isBefore(renewalSentAt.plus(safe));
   }
@@ -146,7 +140,7 @@ public final class LeaderElector implements AutoCloseable {
    * Reports a problem if the leader should have stepped down long ago, which means that its thread
    * is hung. Never blocks on that thread.
    */
-  Optional<String> problem() {
+  public Optional<String> problem() {
     Instant renewed = renewedAt;
     return leading
             && monotonic.instant().isAfter(renewed.plus(timing.lease()).plus(HUNG_LEADER_TOLERANCE))
@@ -186,25 +180,15 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   private boolean tryAcquireOrRenew() {
-    Lease lastHeld = held;
+    LeaseLock.State lastHeld = held;
     held = null;
     Optional<String> error = Optional.empty();
     try {
-      if (leading && lastHeld != null) {
-        held = leasesWithTimeout().update(buildLease(lastHeld));
-        return true;
-      }
-      Optional<Lease> found = leasesWithTimeout().find(name);
-      if (found.isEmpty()) {
-        held = leasesWithTimeout().create(buildLease(null));
-        return true;
-      }
-      Lease current = found.get();
-      observe(current.getSpec());
-      if (!isHeldByUs(current.getSpec()) && !isExpired(current.getSpec())) {
+      LeaseLock.State current = leading && lastHeld != null ? lastHeld : lock.read();
+      if (!current.holder().equals(identity) && !isExpired(current)) {
         return handleOtherHolder();
       }
-      held = leasesWithTimeout().update(buildLease(current));
+      held = lock.hold(current, identity);
       return true;
     } catch (ApiException e) {
       LOG.atLevel(++failures % FAILURES_PER_WARNING == 0 ? Level.WARN : Level.DEBUG)
@@ -226,46 +210,14 @@ public final class LeaderElector implements AutoCloseable {
     return false;
   }
 
-  private void observe(@Nullable LeaseSpec spec) {
-    if (observed == null || !Objects.equals(observed, spec)) {
-      observed = spec;
-      observedAt = monotonic.instant();
-    }
-  }
-
-  private boolean isHeldByUs(@Nullable LeaseSpec spec) {
-    return spec != null && identity.equals(spec.getHolderIdentity());
-  }
-
-  private boolean isExpired(@Nullable LeaseSpec spec) {
-    if (spec == null || spec.getHolderIdentity() == null || spec.getHolderIdentity().isEmpty()) {
-      return true;
-    }
-    Integer seconds = spec.getLeaseDurationSeconds();
-    Duration duration = seconds == null ? timing.lease() : Duration.ofSeconds(seconds);
-    return !monotonic.instant().isBefore(observedAt.plus(duration));
-  }
-
-  private Lease buildLease(@Nullable Lease current) {
-    ZonedDateTime now = clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
-    LeaseBuilder builder = current == null ? new LeaseBuilder() : new LeaseBuilder(current);
-    LeaseSpec old = current == null ? null : current.getSpec();
-    boolean renewal = isHeldByUs(old);
-    Integer transitions = old == null ? null : old.getLeaseTransitions();
-    int count = transitions == null ? 0 : transitions;
-    ZonedDateTime acquired = renewal && old != null ? old.getAcquireTime() : now;
-    return builder
-        .editOrNewMetadata()
-        .withName(name)
-        .endMetadata()
-        .editOrNewSpec()
-        .withHolderIdentity(identity)
-        .withLeaseDurationSeconds((int) timing.lease().toSeconds())
-        .withAcquireTime(acquired)
-        .withRenewTime(now)
-        .withLeaseTransitions(old == null || renewal ? count : count + 1)
-        .endSpec()
-        .build();
+  private boolean isExpired(LeaseLock.State state) {
+    Duration duration =
+        state
+            .spec()
+            .map(LeaseSpec::getLeaseDurationSeconds)
+            .map(Duration::ofSeconds)
+            .orElse(timing.lease());
+    return state.holder().isEmpty() || state.unchangedFor().compareTo(duration) >= 0;
   }
 
   /**
@@ -291,17 +243,7 @@ public final class LeaderElector implements AutoCloseable {
     }
     leading = false;
     try {
-      Lease current = leasesWithTimeout().get(name);
-      if (isHeldByUs(current.getSpec())) {
-        leasesWithTimeout()
-            .update(
-                new LeaseBuilder(current)
-                    .editSpec()
-                    .withHolderIdentity("")
-                    .withLeaseDurationSeconds(1)
-                    .endSpec()
-                    .build());
-      }
+      lock.release(identity);
     } catch (ApiException e) {
       LOG.info("lease={} event=release-failed error={}", name, e.getMessage());
     }

@@ -17,7 +17,7 @@ public final class LeaderTerm {
   @GuardedBy("this")
   private final List<Runnable> cleanups = new ArrayList<>();
 
-  LeaderTerm(BooleanSupplier mayWrite) {
+  public LeaderTerm(BooleanSupplier mayWrite) {
     this.mayWrite = mayWrite;
   }
 
@@ -41,12 +41,12 @@ public final class LeaderTerm {
     cleanup.run();
   }
 
-  boolean isOver() {
+  public boolean isOver() {
     return isOver;
   }
 
   /** Refuses all further requests, and then runs the cleanups, the latest first. Idempotent. */
-  void end() {
+  public void end() {
     List<Runnable> pending;
     synchronized (this) {
       isOver = true;

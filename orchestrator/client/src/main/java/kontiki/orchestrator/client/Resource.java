@@ -89,14 +89,7 @@ public final class Resource<T extends HasMetadata> {
 
   /** Returns the object, or empty if it does not exist. */
   public Optional<T> find(String name) {
-    try {
-      return Optional.of(get(name));
-    } catch (ApiException e) {
-      if (e.isNotFound()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return ApiException.emptyIfNotFound(() -> get(name));
   }
 
   /** Sends one list request. Returns all items, or one page if the options have a limit. */
@@ -205,7 +198,10 @@ public final class Resource<T extends HasMetadata> {
   /** Opens a watch. The caller must close it. */
   public Watch<T> watch(ListOptions options) {
     String path = ref.path(namespace, null, null) + options.query(true);
-    return new Watch<>(client.open(ApiRequest.get(path)), ref, type, trimPods, client.server());
+    return new Watch<>(
+        client.open(ApiRequest.get(path)),
+        new WatchEventDecoder<>(ref, type, trimPods)::decode,
+        client.server());
   }
 
   private @Nullable String namespaceOf(T object) {

@@ -2,8 +2,6 @@ package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +67,6 @@ public record ResourceRef(
     if (segment.isEmpty()) {
       throw new IllegalArgumentException("a name in an API path must not be empty");
     }
-    return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
+    return ApiRequest.escape(segment);
   }
 }

@@ -1,16 +1,12 @@
 package kontiki.orchestrator.client;
 
-import io.fabric8.kubernetes.api.model.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.function.Supplier;
-import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.internal.json.JsonScanner;
-import kontiki.orchestrator.client.internal.json.RecentDocuments;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 /**
  * A stream of watch events in resource version order. One thread reads it; any thread may call
@@ -22,14 +18,9 @@ public final class Watch<T> implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 16 << 10;
 
-  /** Only for trimmed objects, which are never modified. */
-  private static final RecentDocuments RECENT_EVENTS = new RecentDocuments();
-
   private final ApiTransport.Answer response;
   private final InputStream in;
-  private final ResourceRef ref;
-  private final Class<T> type;
-  private final boolean trimPods;
+  private final Function<byte[], WatchEvent<DecodeResult<T>>> decoder;
   private final String server;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private int position;
@@ -37,15 +28,11 @@ public final class Watch<T> implements AutoCloseable {
 
   Watch(
       ApiTransport.Answer response,
-      ResourceRef ref,
-      Class<T> type,
-      boolean trimPods,
+      Function<byte[], WatchEvent<DecodeResult<T>>> decoder,
       String server) {
-    this.ref = ref;
     this.response = response;
     this.in = response.body();
-    this.type = type;
-    this.trimPods = trimPods;
+    this.decoder = decoder;
     this.server = server;
   }
 
@@ -69,6 +56,13 @@ public final class Watch<T> implements AutoCloseable {
     };
   }
 
+  /** Passes each event to the consumer until the server closes the watch. Throws like next. */
+  public void forEach(Consumer<WatchEvent<T>> consumer) {
+    for (WatchEvent<T> event = next(); event != null; event = next()) {
+      consumer.accept(event);
+    }
+  }
+
   /** Like {@link #next}, but also returns events whose object cannot be decoded. */
   @Nullable WatchEvent<DecodeResult<T>> nextDecoded() {
     byte[] line;
@@ -80,7 +74,7 @@ public final class Watch<T> implements AutoCloseable {
     if (line == null) {
       return null;
     }
-    return parseEvent(line);
+    return decoder.apply(line);
   }
 
   /** Returns whether {@link #next} can start reading without blocking. */
@@ -90,56 +84,6 @@ public final class Watch<T> implements AutoCloseable {
     } catch (IOException e) {
       return true;
     }
-  }
-
-  private WatchEvent<DecodeResult<T>> parseEvent(byte[] line) {
-
-    try {
-      return parseInOnePass(line);
-    } catch (JacksonException e) {
-      JsonObject event = DecodeResult.tree(line);
-      JsonObject object = event.object("object");
-      if (object == null) {
-        throw malformedEvent();
-      }
-      return new WatchEvent<>(
-          type(event.string("type", "")),
-          new DecodeResult.Unreadable<>(UnreadableObject.of(object, ref, e)));
-    }
-  }
-
-  private static WatchEvent.Type type(String name) {
-    for (WatchEvent.Type type : WatchEvent.Type.values()) {
-      if (type.name().equals(name)) {
-        return type;
-      }
-    }
-    throw malformedEvent();
-  }
-
-  private static ApiException malformedEvent() {
-    return new ApiException(0, "MalformedAnswer", "the watch stream contains a malformed event");
-  }
-
-  /** Parses an event in one pass, relying on the server to send the type field first. */
-  private WatchEvent<DecodeResult<T>> parseInOnePass(byte[] line) {
-    JsonScanner in = new JsonScanner(line);
-    String kind = "";
-    for (boolean more = in.enter('{', '}'); more; more = in.hasNext('}')) {
-      String field = in.key();
-      if (field.equals("type")) {
-        kind = Json.decoder(false).read(in, String.class);
-      } else if (field.equals("object") && kind.equals("ERROR")) {
-        throw ApiException.of(Json.decoder(false).read(in, Status.class));
-      } else if (field.equals("object") && !kind.isEmpty()) {
-        Supplier<T> decode = () -> Json.decoder(trimPods).read(in, type);
-        T object = trimPods ? RECENT_EVENTS.get(line, type, decode) : decode.get();
-        return new WatchEvent<>(type(kind), new DecodeResult.Readable<>(object));
-      } else {
-        in.skipValue();
-      }
-    }
-    throw malformedEvent();
   }
 
   private byte @Nullable [] readLine() throws IOException {

@@ -40,10 +40,10 @@ import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.device.ResourceClaims;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.orchestrator.objects.device.ResourceClaims;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 
 /** The shared informers used by all controllers in a process, one per kind. */
 public final class ControllerSharedInformers {
@@ -111,7 +111,7 @@ public final class ControllerSharedInformers {
     pods =
         all.add(Pod.class)
             .index(Indexes.NODE, Indexes::nodeName)
-            .index(Indexes.CLAIM, Indexes::claims)
+            .index(Indexes.CLAIM, Claims::keysOf)
             .index(RESOURCE_CLAIM, ResourceClaims::keysOf);
     namespaces = all.add(Namespace.class);
     services = all.add(Service.class);

@@ -22,7 +22,7 @@ import java.util.Objects;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

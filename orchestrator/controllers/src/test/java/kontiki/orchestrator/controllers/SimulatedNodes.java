@@ -23,10 +23,10 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.NodeSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.NodeSelectors;
 
 /**
  * Minimal fake nodes and their scheduler. They start the pods bound to them and stop deleted pods.

@@ -14,8 +14,8 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 
 /**
  * A fake CSI driver that attaches volumes on request, and nodes that report their volumes in use.

@@ -17,7 +17,7 @@ import java.util.Set;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

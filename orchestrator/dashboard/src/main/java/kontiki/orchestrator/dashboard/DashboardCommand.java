@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ContextsOption;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.server.Sessions;
@@ -121,7 +121,7 @@ public final class DashboardCommand extends AbstractCtlCommand {
   /** Without -n, the page chooses where to start. */
   private URI newLink(Dashboard dashboard) {
     return cluster.hasExplicitNamespace()
-        ? URI.create(dashboard.newLink() + "&namespace=" + CtlApiConnection.urlEncode(namespace))
+        ? URI.create(dashboard.newLink() + "&namespace=" + ApiRequest.escape(namespace))
         : dashboard.newLink();
   }
 

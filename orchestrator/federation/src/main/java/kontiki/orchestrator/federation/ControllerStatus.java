@@ -3,7 +3,7 @@ package kontiki.orchestrator.federation;
 import java.time.Instant;
 import java.util.Optional;
 import kontiki.base.metrics.MetricsWriter;
-import kontiki.orchestrator.client.Health;
+import kontiki.orchestrator.component.Health;
 
 /** The leadership and sync results of a controller, for health checks and metrics. Thread-safe. */
 final class ControllerStatus {

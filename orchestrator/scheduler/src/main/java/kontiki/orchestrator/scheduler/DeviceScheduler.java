@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import kontiki.orchestrator.scheduler.dra.ClaimBinder;
 import kontiki.orchestrator.scheduler.dra.DeviceInformers;
 import kontiki.orchestrator.scheduler.dra.PodClaims;

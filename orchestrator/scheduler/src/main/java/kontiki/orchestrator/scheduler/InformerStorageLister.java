@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.objects.LabelSelectors;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 
 /** Looks up PVCs, PVs, storage classes and CSI storage capacity in the informer caches. */

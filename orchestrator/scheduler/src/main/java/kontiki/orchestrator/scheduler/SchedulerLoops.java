@@ -7,9 +7,9 @@ import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.component.ElectedProcess;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import org.jspecify.annotations.Nullable;
 

@@ -22,7 +22,7 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.scheduler.dra.DeviceInformers;
 import kontiki.orchestrator.scheduler.dra.PodClaims;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;

@@ -7,8 +7,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 import kontiki.orchestrator.scheduler.plugin.SchedulerPodVolumeClaims;
 
 /**

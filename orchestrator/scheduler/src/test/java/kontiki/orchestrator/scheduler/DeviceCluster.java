@@ -25,9 +25,9 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.device.ResourceClaims;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 
 /**

@@ -33,7 +33,7 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

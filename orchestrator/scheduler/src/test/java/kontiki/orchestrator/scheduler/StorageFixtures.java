@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import java.util.Map;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 
 /** Builds PVs, PVCs and storage classes for tests. */
 final class StorageFixtures {

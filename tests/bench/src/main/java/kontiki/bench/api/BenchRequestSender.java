@@ -1,9 +1,9 @@
 package kontiki.bench.api;
 
 import java.io.IOException;
-import java.util.Map;
 import kontiki.bench.ProgressReporter;
 import kontiki.orchestrator.client.ApiRequest;
+import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the benchmark's requests to one server. Thread-safe. */
@@ -38,8 +38,10 @@ record BenchRequestSender(BenchmarkedApiServer server, BenchObjectFactory object
 
   private ApiRequest request(String method, String suffix, byte @Nullable [] body) {
     String type = objects.contentType();
-    Map<String, String> headers =
-        body == null ? Map.of("Accept", type) : Map.of("Accept", type, "Content-Type", type);
+    Headers headers =
+        body == null
+            ? Headers.of("Accept", type)
+            : Headers.of("Accept", type, "Content-Type", type);
     return new ApiRequest(
         method, server.path(objects) + suffix, headers, body, BenchmarkedApiServer.REQUEST_TIMEOUT);
   }

@@ -1,9 +1,5 @@
 package kontiki.chaos.kubernetes;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import kontiki.base.time.Poller;
@@ -12,10 +8,11 @@ import kontiki.chaos.history.Change;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.OperationOutcome;
-import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 
 /**
  * Lists and watches one resource as an informer does, and records the events. Resumes from the last
@@ -75,40 +72,25 @@ final class RecordingReflector {
     var request =
         ApiRequest.get(kind.path(session.namespace()) + query + seconds)
             .withTimeout(RecordingApiClient.TIMEOUT);
-    try (var response = session.client().raw(request)) {
-      if (response.status() >= 300) {
-        onWatchError(response.status());
-        return false;
-      }
-      var lines =
-          new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (!accept(Json.parseObject(line))) {
-          return false;
-        }
-      }
+    try (Watch<JsonObject> events = session.client().unstructured().watch(request)) {
+      events.forEach(this::record);
       return true;
-    } catch (ApiException | IOException e) {
+    } catch (ApiException e) {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedException();
       }
+      onWatchError(e.code());
       return false;
     }
   }
 
-  /** Records an event. Returns false if the watch has failed. */
-  private boolean accept(JsonObject event) {
-    String type = event.string("type", "");
-    var object = event.object("object");
-    if (type.equals("ERROR")) {
-      onWatchError(object == null ? 0 : (int) object.integer("code", 0));
-      return false;
-    }
+  private void record(WatchEvent<JsonObject> event) {
+    JsonObject object = event.object();
     long revision = ChaosObjectKind.version(object);
-    if (object == null || type.equals("BOOKMARK")) {
+    if (event.type() == WatchEvent.Type.BOOKMARK) {
       history.append(new HistoryEvent.WatchProgressed(history.nanos(), watchId, revision));
     } else {
-      boolean deleted = type.equals("DELETED");
+      boolean deleted = event.type() == WatchEvent.Type.DELETED;
       var change =
           new Change(
               revision,
@@ -118,7 +100,6 @@ final class RecordingReflector {
       history.append(new HistoryEvent.WatchSaw(history.nanos(), watchId, change));
     }
     advanceTo(revision);
-    return true;
   }
 
   private void onWatchError(int status) {

@@ -47,7 +47,8 @@ final class ModuleGraph {
   }
 
   private static final String PKI = "pki/ca pki/transport ";
-  private static final String CLIENT = "orchestrator/api orchestrator/client ";
+  private static final String CLIENT =
+      "orchestrator/api orchestrator/client orchestrator/objects orchestrator/component ";
   private static final String ALL = "*";
 
   /** The shared code, which every module may import. */
@@ -67,6 +68,8 @@ final class ModuleGraph {
           module("orchestrator/api", ""),
           module("orchestrator/logs", "orchestrator/api"),
           module("orchestrator/client", PKI + "orchestrator/api"),
+          module("orchestrator/objects", "orchestrator/api orchestrator/client"),
+          module("orchestrator/component", PKI + "orchestrator/api orchestrator/client"),
           module("orchestrator/apiserver", PKI + "orchestrator/api orchestrator/logs kvstore/api"),
           module("orchestrator/controllers", PKI + CLIENT),
           module("orchestrator/scheduler", CLIENT + "pki/transport"),

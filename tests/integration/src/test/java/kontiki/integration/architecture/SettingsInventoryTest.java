@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.client.settings.SettingChecker;
+import kontiki.orchestrator.objects.settings.SettingChecker;
 import org.junit.jupiter.api.Test;
 
 /** Keeps a key of Kontiki from being added without a check of its value and spelling. */

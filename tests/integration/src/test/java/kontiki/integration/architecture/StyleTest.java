@@ -112,6 +112,17 @@ class StyleTest {
     assertThat(sleepsOnLatch(waiting + "never.countDown();")).isFalse();
   }
 
+  /** Those classes can change in any release of gRPC. */
+  @Test
+  void nothingImportsTheInternalsOfGrpc() throws IOException {
+    Pattern internal = Pattern.compile("import (static )?io\\.grpc\\.[iI]nternal");
+    for (ModuleGraph.Module module : ModuleGraph.MODULES) {
+      for (Path file : ModuleGraph.javaFiles(module.sources())) {
+        assertThat(internal.matcher(Files.readString(file)).find()).as("%s", file).isFalse();
+      }
+    }
+  }
+
   @Test
   void allSuppressionsAreReviewed() throws IOException {
     List<String> wrong = new ArrayList<>();

@@ -26,7 +26,7 @@ import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.logs.ScriptedKubelet;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.Dashboard;
 import kontiki.orchestrator.dashboard.server.Sessions;
@@ -313,7 +313,7 @@ class DashboardSecurityTest {
   private static String query(JsonObject parameters) {
     StringJoiner query = new StringJoiner("&", "?", "");
     parameters.forEach(
-        (name, value) -> query.add(name + "=" + CtlApiConnection.urlEncode(String.valueOf(value))));
+        (name, value) -> query.add(name + "=" + ApiRequest.escape(String.valueOf(value))));
     return query.toString();
   }
 

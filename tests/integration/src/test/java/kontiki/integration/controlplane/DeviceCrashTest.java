@@ -27,7 +27,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -4,10 +4,7 @@ import static kontiki.orchestrator.federation.api.FederationNames.AGENT;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +17,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.FederationNames;
 import kontiki.orchestrator.federation.api.ManifestId;
@@ -48,7 +46,7 @@ final class FederationChaosRun implements AutoCloseable {
   private final Set<String> removedByUser = ConcurrentHashMap.newKeySet();
   private final List<String> violations = new CopyOnWriteArrayList<>();
   private final AtomicInteger deletions = new AtomicInteger();
-  private final List<ApiTransport.Answer> watches = new ArrayList<>();
+  private final List<Watch<JsonObject>> watches = new ArrayList<>();
   private int release;
 
   FederationChaosRun(FederationFixture federation, long seed) {
@@ -159,29 +157,28 @@ final class FederationChaosRun implements AutoCloseable {
   }
 
   private void watch(FederationCluster member, ResourceDiscovery.Resource resource) {
-    ApiTransport.Answer watch =
-        member.client.connection().stream(
-            resource.path(SET) + "?watch=true&resourceVersion=0&timeoutSeconds=3600",
-            CtlApiConnection.JSON);
+    Watch<JsonObject> watch =
+        member
+            .client
+            .connection()
+            .watch(
+                resource.path(SET) + "?watch=true&resourceVersion=0&timeoutSeconds=3600",
+                CtlApiConnection.JSON);
     watches.add(watch);
     Thread.startVirtualThread(() -> {
-      try (BufferedReader events =
-          new BufferedReader(new InputStreamReader(watch.body(), StandardCharsets.UTF_8))) {
+      try (watch) {
         AtomicInteger lastRelease = new AtomicInteger();
-        events
-            .lines()
-            .forEach(
-                line -> check(member.name, CtlApiConnection.parseWatchEvent(line), lastRelease));
+        watch.forEach(event -> check(member.name, event, lastRelease));
         violations.add(member.name + " closed a watch");
-      } catch (IOException | RuntimeException e) {
+      } catch (RuntimeException e) {
         violations.add("a watch on " + member.name + " failed: " + e);
       }
     });
   }
 
-  private void check(String member, JsonObject event, AtomicInteger lastRelease) {
-    JsonObject object = event.objectOrEmpty("object");
-    if (event.stringOrEmpty("type").equals("DELETED")) {
+  private void check(String member, WatchEvent<JsonObject> event, AtomicInteger lastRelease) {
+    JsonObject object = event.object();
+    if (event.type() == WatchEvent.Type.DELETED) {
       deletions.incrementAndGet();
       if (!removedByUser.contains(name(object))) {
         violations.add(member + " deleted " + ManifestId.of(object));
@@ -196,6 +193,6 @@ final class FederationChaosRun implements AutoCloseable {
 
   @Override
   public void close() {
-    watches.forEach(ApiTransport.Answer::close);
+    watches.forEach(Watch::close);
   }
 }

@@ -14,7 +14,7 @@ import kontiki.node.proxy.dns.DnsName;
 import kontiki.node.proxy.dns.DnsRecordData;
 import kontiki.node.proxy.dns.DnsResponse;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 class DnsIsolationTest extends NamespaceIsolationProperty {
   private static final ClusterDnsZone.Config PLACE =

@@ -13,8 +13,8 @@ import kontiki.node.proxy.policy.PolicyPlanner;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPod;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPod;
 
 class NetworkPolicyIsolationTest extends NamespaceIsolationProperty {
   private final FirewallRuleValidator check = new FirewallRuleValidator();

@@ -33,7 +33,7 @@ class NetworkSchemaTest {
   void networkPolicy() {
     SchemaCoverage coverage =
         new SchemaCoverage("networking.k8s.io/v1", "NetworkPolicy")
-            .readBy("node/proxy", "orchestrator/client");
+            .readBy("node/proxy", "orchestrator/client", "orchestrator/objects");
     assertThat(coverage.ignoredFields()).isEmpty();
   }
 

@@ -41,6 +41,7 @@ class PodSchemaTest {
         "node/kubelet",
         "orchestrator/scheduler",
         "orchestrator/client",
+        "orchestrator/objects",
         "orchestrator/controllers");
     handledByTheApiServer();
     warnedOf();

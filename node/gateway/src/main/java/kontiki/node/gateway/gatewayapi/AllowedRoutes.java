@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that may attach to a listener. Lists only the kinds that the gateway supports. */

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Builds the objects that give a Gateway a dedicated address: a Service of type LoadBalancer in its

@@ -27,8 +27,8 @@ import kontiki.node.gateway.route.BackendTls;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves Service ports to their endpoints, from a snapshot of Services and EndpointSlices. */

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Finds the restrictions that the ConfigMap of ingress-nginx puts on all Ingresses of a class, and

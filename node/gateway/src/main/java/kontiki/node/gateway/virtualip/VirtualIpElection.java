@@ -1,18 +1,15 @@
 package kontiki.node.gateway.virtualip;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.function.Supplier;
 import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.LeaseLock;
 import kontiki.orchestrator.client.Resource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,14 +37,12 @@ final class VirtualIpElection {
 
   private final Supplier<ApiClient> clients;
   private final VirtualIp address;
-  private final InstantSource clock;
+  private final LeaseLock lock;
   private final InstantSource monotonic;
 
   private ApiClient api;
   private boolean hasResponded;
   private boolean isHolder;
-  private String observedVersion = "";
-  private Instant observedAt = Instant.MIN;
   private Instant assignedAt = Instant.MIN;
 
   /** True at first, because an earlier process may have crashed. */
@@ -62,7 +57,7 @@ final class VirtualIpElection {
     this.clients = clients;
     this.api = clients.get();
     this.address = address;
-    this.clock = clock;
+    this.lock = new LeaseLock(LeaseLock.Storage.of(this::leases), NAME, STALE_AFTER, clock);
     this.monotonic = MonotonicClock.of(clock);
   }
 
@@ -132,58 +127,32 @@ final class VirtualIpElection {
 
   private void updateLease() throws IOException {
     String identity = address.identity();
-    Optional<Lease> current = leases().find(NAME);
+    LeaseLock.State current = lock.read();
     hasResponded = true;
-    String holder = current.map(VirtualIpElection::holder).orElse("");
-    if (current.isPresent() ? !holder.equals(identity) : !isHolder()) {
+    if (current.lease().isPresent() ? !current.holder().equals(identity) : !isHolder()) {
       isHolder = false;
       updateAddress();
       if (!mayTakeOver(current)) {
         return;
       }
     }
-    Lease next = heldBy(identity, current);
-    var _ = current.isPresent() ? leases().update(next) : leases().create(next);
+    lock.hold(current, identity);
     isHolder = true;
   }
 
-  private static String holder(Lease lease) {
-    return lease.getSpec() == null || lease.getSpec().getHolderIdentity() == null
-        ? ""
-        : lease.getSpec().getHolderIdentity();
-  }
-
-  private boolean mayTakeOver(Optional<Lease> current) throws IOException {
-    if (current.isEmpty()) {
+  private boolean mayTakeOver(LeaseLock.State current) throws IOException {
+    if (current.lease().isEmpty()) {
       if (address.isServed()) {
         throw new IOException("a host that does not hold the Lease uses the address");
       }
       return true;
     }
-    String version = current.get().getMetadata().getResourceVersion();
-    if (!observedVersion.equals(version)) {
-      observedVersion = version;
-      observedAt = monotonic.instant();
-    }
-    return holder(current.get()).isEmpty()
-        || (hasPassed(observedAt, STALE_AFTER) && !address.isServed());
+    return current.holder().isEmpty()
+        || (current.unchangedFor().compareTo(STALE_AFTER) >= 0 && !address.isServed());
   }
 
   private boolean hasPassed(Instant since, Duration time) {
     return !monotonic.instant().isBefore(since.plus(time));
-  }
-
-  private Lease heldBy(String identity, Optional<Lease> current) {
-    return new LeaseBuilder(current.orElseGet(Lease::new))
-        .editOrNewMetadata()
-        .withName(NAME)
-        .endMetadata()
-        .withNewSpec()
-        .withHolderIdentity(identity)
-        .withLeaseDurationSeconds((int) Math.ceilDiv(STALE_AFTER.toMillis(), 1_000))
-        .withRenewTime(clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC))
-        .endSpec()
-        .build();
   }
 
   private void updateAddress() throws IOException {
@@ -206,9 +175,6 @@ final class VirtualIpElection {
   void release() throws IOException {
     isHolder = false;
     updateAddress();
-    Lease current = leases().get(NAME);
-    if (holder(current).equals(address.identity())) {
-      leases().update(heldBy("", Optional.of(current)));
-    }
+    lock.release(address.identity());
   }
 }

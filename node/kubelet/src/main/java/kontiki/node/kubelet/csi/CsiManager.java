@@ -21,7 +21,7 @@ import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

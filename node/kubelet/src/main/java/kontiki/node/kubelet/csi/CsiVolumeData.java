@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 
 /**
  * The metadata stored next to a volume's mount point, so that a restarted kubelet can unmount it.

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 
 /**
  * A CSI volume to mount for a pod.

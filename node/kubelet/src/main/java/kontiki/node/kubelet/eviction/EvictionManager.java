@@ -36,7 +36,7 @@ import kontiki.node.kubelet.pressure.PressureCondition;
 import kontiki.node.kubelet.pressure.SignalObservation;
 import kontiki.node.kubelet.settings.EvictionSettings;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.objects.Tolerations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.base.process.CommandRunner;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.PodFacts;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.PodFacts;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * The sockets of a network namespace. They are read with ss, because {@code /proc/net} does not

@@ -22,9 +22,9 @@ import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Quantity;
-import kontiki.orchestrator.client.ComposeMetadata;
-import kontiki.orchestrator.client.NodeSelectors;
-import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.objects.ComposeMetadata;
+import kontiki.orchestrator.objects.NodeSelectors;
+import kontiki.orchestrator.objects.Tolerations;
 import org.jspecify.annotations.Nullable;
 
 /**

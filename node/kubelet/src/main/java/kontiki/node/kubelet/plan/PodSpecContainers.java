@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.StartOnAttach;
+import kontiki.orchestrator.objects.StartOnAttach;
 import org.jspecify.annotations.Nullable;
 
 /** Accessors for the containers in a pod spec. */

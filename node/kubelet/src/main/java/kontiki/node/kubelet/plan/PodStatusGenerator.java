@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.StartOnAttach;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.ComposeMetadata;
+import kontiki.orchestrator.objects.StartOnAttach;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the pod status that the kubelet reports. */

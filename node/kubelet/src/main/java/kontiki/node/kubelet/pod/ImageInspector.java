@@ -27,12 +27,12 @@ import kontiki.node.kubelet.volume.VolumeException;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.client.ImageInspection;
-import kontiki.orchestrator.client.ImageInspection.Accounts;
-import kontiki.orchestrator.client.ImageInspection.HealthCheck;
-import kontiki.orchestrator.client.ImageInspection.Request;
-import kontiki.orchestrator.client.ImageInspection.Result;
-import kontiki.orchestrator.client.ImageInspection.User;
+import kontiki.orchestrator.objects.ImageInspection;
+import kontiki.orchestrator.objects.ImageInspection.Accounts;
+import kontiki.orchestrator.objects.ImageInspection.HealthCheck;
+import kontiki.orchestrator.objects.ImageInspection.Request;
+import kontiki.orchestrator.objects.ImageInspection.Result;
+import kontiki.orchestrator.objects.ImageInspection.User;
 
 /** Responds to an {@link ImageInspection}. It follows no link out of the image. Thread-safe. */
 record ImageInspector(CriRuntime runtime, ImageVolumes images) {

@@ -42,11 +42,11 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 import org.jspecify.annotations.Nullable;
 
 /**

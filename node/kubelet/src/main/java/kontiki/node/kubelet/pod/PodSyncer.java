@@ -21,8 +21,8 @@ import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.VolumeException;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**

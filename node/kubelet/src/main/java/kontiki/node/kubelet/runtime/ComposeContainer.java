@@ -14,8 +14,8 @@ import kontiki.node.cri.pb.Device;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.client.ComposeMetadata;
-import kontiki.orchestrator.client.ContainerLimits;
+import kontiki.orchestrator.objects.ComposeMetadata;
+import kontiki.orchestrator.objects.ContainerLimits;
 
 /**
  * The settings of a container that Kubernetes has no field for, and that {@code kontiki compose}

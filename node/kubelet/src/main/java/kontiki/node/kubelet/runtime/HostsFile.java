@@ -3,7 +3,7 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** Generates a pod's /etc/hosts. */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ContainerLimits;
-import kontiki.orchestrator.client.ContainerLimits.Ulimit;
+import kontiki.orchestrator.objects.ContainerLimits;
+import kontiki.orchestrator.objects.ContainerLimits.Ulimit;
 
 /**
  * Puts {@link ContainerLimits} into the OCI spec of a container. A hard limit rises only for a

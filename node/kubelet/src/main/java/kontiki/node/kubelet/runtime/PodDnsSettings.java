@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.settings.KubeletConfig;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /**
  * The content of a pod's resolv.conf according to its DNS policy (docs: "DNS for Services and

@@ -11,7 +11,7 @@ import java.util.Optional;
 import kontiki.node.kubelet.files.MountTable;
 import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.plan.PodSpecDefaults;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 
 /**
  * Decides which mounts the container runtime relabels with the container's SELinux label. As in

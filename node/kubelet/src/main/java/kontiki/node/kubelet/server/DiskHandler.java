@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.RecycleResult;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.RecycleResult;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import kontiki.pki.transport.HttpExchange;
 
 /** Serves the requests for the volumes on this node's disk. Thread-safe. */

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.auth.AccessReviewAuthorizer;
-import kontiki.orchestrator.client.auth.RequestRejectedException;
-import kontiki.orchestrator.client.auth.RequestUser;
-import kontiki.orchestrator.client.auth.ReviewCacheTtls;
-import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
+import kontiki.orchestrator.component.auth.AccessReviewAuthorizer;
+import kontiki.orchestrator.component.auth.RequestRejectedException;
+import kontiki.orchestrator.component.auth.RequestUser;
+import kontiki.orchestrator.component.auth.ReviewCacheTtls;
+import kontiki.orchestrator.component.auth.TokenReviewAuthenticator;
 
 /**
  * Authenticates and authorizes requests to the kubelet. The API server decides through a

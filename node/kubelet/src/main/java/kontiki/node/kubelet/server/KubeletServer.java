@@ -17,7 +17,7 @@ import kontiki.node.kubelet.stats.KubeletTracer;
 import kontiki.node.kubelet.stats.StatsHandler;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.auth.RequestUser;
+import kontiki.orchestrator.component.auth.RequestUser;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsIdentity;

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import kontiki.node.kubelet.runtime.OutputFifos;
 import kontiki.node.kubelet.settings.KubeletConfig;
-import kontiki.orchestrator.client.StartOnAttach;
+import kontiki.orchestrator.objects.StartOnAttach;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -27,7 +27,7 @@ import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.runtime.OutputFifos;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.KubeletConfig;
-import kontiki.orchestrator.client.StartOnAttach;
+import kontiki.orchestrator.objects.StartOnAttach;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;

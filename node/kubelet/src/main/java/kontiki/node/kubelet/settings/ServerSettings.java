@@ -1,6 +1,6 @@
 package kontiki.node.kubelet.settings;
 
-import kontiki.orchestrator.client.auth.ReviewCacheTtls;
+import kontiki.orchestrator.component.auth.ReviewCacheTtls;
 import kontiki.pki.transport.KubernetesTlsFlags;
 import kontiki.pki.transport.TlsParameters;
 

@@ -22,7 +22,7 @@ import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.volume.KeptVolume.Deleted;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /** Data that a node keeps although no PV has it any longer. Immutable. */
 sealed interface KeptVolume permits KeptVolume.Deleted, ReplacedVolume {

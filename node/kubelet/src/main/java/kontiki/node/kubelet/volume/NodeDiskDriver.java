@@ -25,7 +25,7 @@ import kontiki.node.kubelet.files.FilesystemSpace;
 import kontiki.node.kubelet.files.IoAction;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.mount.Mounter;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,7 +12,7 @@ import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.VolumeLocation;
-import kontiki.orchestrator.client.volume.RecycleResult;
+import kontiki.orchestrator.objects.volume.RecycleResult;
 
 /** Empties released hostPath and NFS volumes whose reclaim policy is Recycle. Thread-safe. */
 public final class NodeVolumeRecycler {

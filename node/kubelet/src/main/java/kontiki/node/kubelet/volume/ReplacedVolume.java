@@ -19,8 +19,8 @@ import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.FilesystemSpace;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.pressure.EvictionThreshold;
-import kontiki.orchestrator.client.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
 
 /**
  * Reports how much a restore may write to the node's volumes without causing disk pressure.

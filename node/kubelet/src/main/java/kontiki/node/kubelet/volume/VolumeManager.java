@@ -38,9 +38,9 @@ import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up, refreshes and tears down the volumes of pods. Called by each pod's own thread. */

@@ -25,7 +25,7 @@ import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

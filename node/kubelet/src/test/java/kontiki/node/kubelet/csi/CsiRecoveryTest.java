@@ -17,7 +17,7 @@ import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

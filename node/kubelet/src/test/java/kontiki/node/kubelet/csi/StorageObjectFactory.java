@@ -21,8 +21,8 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /** Creates storage API objects as the control plane would. */
 public record StorageObjectFactory(ApiClient client, String driver) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.quota.Amounts;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.client.ImageInspection.Accounts;
-import kontiki.orchestrator.client.ImageInspection.HealthCheck;
-import kontiki.orchestrator.client.ImageInspection.Result;
-import kontiki.orchestrator.client.ImageInspection.User;
+import kontiki.orchestrator.objects.ImageInspection.Accounts;
+import kontiki.orchestrator.objects.ImageInspection.HealthCheck;
+import kontiki.orchestrator.objects.ImageInspection.Result;
+import kontiki.orchestrator.objects.ImageInspection.User;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.orchestrator.client.StartOnAttach;
+import kontiki.orchestrator.objects.StartOnAttach;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.UpgradedConnection;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletSettings;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.junit.jupiter.api.Test;
 
 class PodDnsSettingsTest {

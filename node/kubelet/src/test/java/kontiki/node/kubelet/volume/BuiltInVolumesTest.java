@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.node.kubelet.mount.LinuxMounter;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

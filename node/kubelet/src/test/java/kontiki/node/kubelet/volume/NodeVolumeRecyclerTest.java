@@ -11,7 +11,7 @@ import java.util.Optional;
 import kontiki.node.kubelet.files.DeepTree;
 import kontiki.node.kubelet.mount.SymlinkMounts;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.volume.RecycleResult;
+import kontiki.orchestrator.objects.volume.RecycleResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -15,7 +15,7 @@ import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.node.kubelet.files.DeepTree;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.mount.LinuxMounter;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.volume.ReplacedVolume.Cause;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -10,7 +10,7 @@ import java.util.List;
 import kontiki.node.kubelet.files.FilesystemSpace;
 import kontiki.node.kubelet.settings.EvictionSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -19,7 +19,7 @@ import kontiki.node.proxy.dns.DnsRecordData.Srv;
 import kontiki.node.proxy.dns.DnsRecordData.Text;
 import kontiki.node.proxy.dns.DnsResponse.Code;
 import kontiki.orchestrator.api.value.Cidr;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /**
  * A snapshot of the cluster's DNS zone, following "Kubernetes DNS-Based Service Discovery" 1.1.0.

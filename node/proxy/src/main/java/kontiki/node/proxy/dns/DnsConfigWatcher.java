@@ -17,8 +17,8 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
-import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
-import kontiki.orchestrator.client.settings.KubeDnsConfig;
+import kontiki.orchestrator.objects.settings.CoreDnsCustomConfig;
+import kontiki.orchestrator.objects.settings.KubeDnsConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
+import kontiki.orchestrator.objects.settings.CoreDnsCustomConfig;
 
 /**
  * Selects the upstream resolver for an external name: that of the longest matching stub domain, or

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.base.net.ResolvConf;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 import picocli.CommandLine.Option;
 
 /** The picocli mixin for the node's DNS server. */

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.proxy.dns.DnsResponse.Code;
-import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
-import kontiki.orchestrator.client.settings.DnsEntry;
-import kontiki.orchestrator.client.settings.DnsServerBlock;
-import kontiki.orchestrator.client.settings.KubeDnsConfig;
+import kontiki.orchestrator.objects.settings.CoreDnsCustomConfig;
+import kontiki.orchestrator.objects.settings.DnsEntry;
+import kontiki.orchestrator.objects.settings.DnsServerBlock;
+import kontiki.orchestrator.objects.settings.KubeDnsConfig;
 
 /**
  * The valid entries of the ConfigMaps {@code kube-dns} and {@code coredns-custom}. Where both have

@@ -20,9 +20,9 @@ import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.client.ComposeMetadata;
-import kontiki.orchestrator.client.LabelSelectors;
-import kontiki.orchestrator.client.network.ConflictAgeOrder;
+import kontiki.orchestrator.objects.ComposeMetadata;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.ConflictAgeOrder;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * The bridge port of one pod, and the addresses that the CNI plugins gave that pod.

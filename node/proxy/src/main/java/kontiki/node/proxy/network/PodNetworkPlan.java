@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.NodeAddresses;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.NodeAddresses;
 
 /**
  * The desired pod network of one node: its own pod CIDRs, once assigned, and the node behind each

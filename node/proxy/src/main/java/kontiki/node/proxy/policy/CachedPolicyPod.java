@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.PolicyPeerIndex.IndexedPod;
-import kontiki.orchestrator.client.network.PolicyPod;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex.IndexedPod;
+import kontiki.orchestrator.objects.network.PolicyPod;
 
 /**
  * Takes the place of a pod in the informer for policies. Every node caches all pods, so it has no

@@ -1,6 +1,6 @@
 package kontiki.node.proxy.policy;
 
-import kontiki.orchestrator.client.network.PolicyDirection;
+import kontiki.orchestrator.objects.network.PolicyDirection;
 
 /**
  * The direction of a packet within its connection, which determines the fields that hold the client

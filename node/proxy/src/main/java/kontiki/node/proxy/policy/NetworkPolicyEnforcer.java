@@ -17,13 +17,13 @@ import kontiki.node.proxy.rules.NftablesTables;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ObjectBudget;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.UnreadableObject;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPeerIndex.IndexedPod;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex.IndexedPod;
 import org.jspecify.annotations.Nullable;
 
 /**

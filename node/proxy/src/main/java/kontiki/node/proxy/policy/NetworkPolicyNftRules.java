@@ -15,14 +15,14 @@ import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.orchestrator.client.network.IntervalSet;
-import kontiki.orchestrator.client.network.NetworkPolicyRule;
-import kontiki.orchestrator.client.network.NetworkPolicyRule.PortName;
-import kontiki.orchestrator.client.network.ParsedPolicy;
-import kontiki.orchestrator.client.network.PolicyDirection;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPeerIndex.IndexedPod;
-import kontiki.orchestrator.client.network.PolicyPeerIndex.PodPort;
+import kontiki.orchestrator.objects.network.IntervalSet;
+import kontiki.orchestrator.objects.network.NetworkPolicyRule;
+import kontiki.orchestrator.objects.network.NetworkPolicyRule.PortName;
+import kontiki.orchestrator.objects.network.ParsedPolicy;
+import kontiki.orchestrator.objects.network.PolicyDirection;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex.IndexedPod;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex.PodPort;
 
 /**
  * Builds the nft rules and sets for the policies of one namespace on one node. Each policy rule

@@ -15,9 +15,9 @@ import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.NodeRuleLimit;
 import kontiki.node.proxy.rules.RejectedProxyRuleFinder;
 import kontiki.node.proxy.rules.RulesRejectedException;
-import kontiki.orchestrator.client.network.ParsedPolicy;
-import kontiki.orchestrator.client.network.PolicyParser;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.ParsedPolicy;
+import kontiki.orchestrator.objects.network.PolicyParser;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
 
 /**
  * Translates NetworkPolicies into an nftables table, each policy independently. A policy that is

@@ -25,12 +25,12 @@ import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.ParsedPolicy;
-import kontiki.orchestrator.client.network.PolicyDirection;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPeerIndex.IndexedPod;
-import kontiki.orchestrator.client.network.PolicyPod;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.ParsedPolicy;
+import kontiki.orchestrator.objects.network.PolicyDirection;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex.IndexedPod;
+import kontiki.orchestrator.objects.network.PolicyPod;
 
 /**
  * Builds the nftables table that enforces NetworkPolicies for the pods of one node. Pure and

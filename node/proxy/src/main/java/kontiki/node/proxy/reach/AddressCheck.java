@@ -14,8 +14,8 @@ import kontiki.node.proxy.reach.Destination.Host;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /** Follows a connection to the Service, pod or node that has an IP address. Not thread-safe. */
 record AddressCheck(

@@ -23,8 +23,8 @@ import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.PolicyPod;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.PolicyPod;
 
 /**
  * Looks up the pods, nodes and settings behind addresses. Methods throw {@link

@@ -16,12 +16,12 @@ import kontiki.node.proxy.reach.Destination.Named;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.orchestrator.client.network.UserText;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
+import kontiki.orchestrator.objects.network.UserText;
 
 /**
  * Follows a connection through the cluster's objects, and sends no packets. An instance reads each

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.UserText;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.UserText;
 import org.jspecify.annotations.Nullable;
 
 /** What a client connects to. A port of 0 means that none was given. */

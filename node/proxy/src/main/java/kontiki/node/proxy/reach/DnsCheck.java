@@ -27,12 +27,12 @@ import kontiki.node.proxy.dns.ServiceDnsInfo;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
-import kontiki.orchestrator.client.settings.KubeDnsConfig;
+import kontiki.orchestrator.objects.ComposeMetadata;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
+import kontiki.orchestrator.objects.settings.CoreDnsCustomConfig;
+import kontiki.orchestrator.objects.settings.KubeDnsConfig;
 
 /**
  * Resolves names as a pod does, with the DNS server's zone for the Services that they refer to. Not

@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.PodFacts;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.PodFacts;
+import kontiki.orchestrator.objects.network.PolicyPod;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * Follows a connection to its final address and port, and explains why a Service has no endpoints.

@@ -17,16 +17,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.PolicyDirection;
-import kontiki.orchestrator.client.network.PolicyEvaluator;
-import kontiki.orchestrator.client.network.PolicyEvaluator.Match;
-import kontiki.orchestrator.client.network.PolicyEvaluator.Peer;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.PolicyDirection;
+import kontiki.orchestrator.objects.network.PolicyEvaluator;
+import kontiki.orchestrator.objects.network.PolicyEvaluator.Match;
+import kontiki.orchestrator.objects.network.PolicyEvaluator.Peer;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPod;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * Checks the NetworkPolicies on both sides of a connection, after a Service has chosen the

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** Finds the Service that has the alias in an absolute DNS name. */
 final class ServiceAliases {

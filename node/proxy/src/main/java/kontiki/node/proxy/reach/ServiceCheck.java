@@ -23,10 +23,10 @@ import kontiki.node.proxy.rules.ServiceForwarding.Origin;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * Follows a connection through the plans that the proxy computes for a Service. Not thread-safe.

@@ -17,13 +17,13 @@ import kontiki.base.time.Poller;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,7 +18,7 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * The userspace proxy mode. Kernel rules redirect traffic to loopback ports of this process, which

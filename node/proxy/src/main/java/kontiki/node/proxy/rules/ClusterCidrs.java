@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * The pod and Service CIDRs of a cluster in one IP family.

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package kontiki.node.proxy.rules;
 
-import static kontiki.orchestrator.client.network.IpAddressParser.RELAY_CIDR;
+import static kontiki.orchestrator.objects.network.IpAddressParser.RELAY_CIDR;
 
 import java.io.IOException;
 import java.math.BigInteger;

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * The ipvs proxy mode, in which IPVS selects the endpoint. nftables rules decide which clients may

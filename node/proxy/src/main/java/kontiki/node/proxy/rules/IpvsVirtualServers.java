@@ -15,7 +15,7 @@ import kontiki.base.process.CommandRunner;
 import kontiki.base.process.Distribution;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * Manages the IPVS virtual servers on loopback, and leaves those at other addresses alone.

@@ -1,7 +1,7 @@
 package kontiki.node.proxy.rules;
 
 import java.util.List;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * The load balancer settings of a Service.

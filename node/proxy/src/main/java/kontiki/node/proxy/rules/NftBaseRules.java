@@ -12,7 +12,7 @@ import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
 import kontiki.node.proxy.rules.NftRuleSet.VerdictMap;
 import kontiki.node.proxy.rules.ServiceNftEntries.Element;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /** Builds the Service table's base chains and maps, which depend on no one Service. Pure. */
 final class NftBaseRules {

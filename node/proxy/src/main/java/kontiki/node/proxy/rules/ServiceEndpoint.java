@@ -1,6 +1,6 @@
 package kontiki.node.proxy.rules;
 
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * One endpoint of a Service port, with the conditions of a discovery.k8s.io/v1 EndpointSlice.

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.proxy.rules.ServicePlan.DenyAction;
 import kontiki.node.proxy.rules.ServicePlan.Frontend;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /**
  * What the rules for a {@link ServicePlan} do with one new connection. Pure.

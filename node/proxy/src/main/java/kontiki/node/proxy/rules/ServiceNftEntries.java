@@ -8,7 +8,7 @@ import kontiki.node.proxy.rules.ServicePlan.DenyAction;
 import kontiki.node.proxy.rules.ServicePlan.EntryChain;
 import kontiki.node.proxy.rules.ServicePlan.Frontend;
 import kontiki.orchestrator.api.value.Cidr;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /** Computes the map elements, chains and sets that one Service adds to the nftables table. Pure. */
 final class ServiceNftEntries {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.IpAddressParser;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.orchestrator.client.network.UserText;
+import kontiki.orchestrator.objects.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.Protocol;
+import kontiki.orchestrator.objects.network.UserText;
 
 /**
  * One Service port and its endpoints in one IP family, with only the data that the rules need. All

@@ -14,7 +14,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
-import kontiki.orchestrator.client.settings.KubeDnsConfig;
+import kontiki.orchestrator.objects.settings.KubeDnsConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

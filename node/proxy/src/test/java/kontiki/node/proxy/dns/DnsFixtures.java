@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 
 /** Sample Services and zones for the DNS tests. */
 final class DnsFixtures {

@@ -27,7 +27,7 @@ import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.memory.MemoryApi;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * The objects of a fixed set of nodes and pods, with random labels, policies and a random Service.

@@ -49,10 +49,10 @@ import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.LabelSelectors;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPod;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /**
  * The network namespaces of a {@link GeneratedCluster} and of an external host, with the proxy's

@@ -27,8 +27,8 @@ import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.PolicyPod;
+import kontiki.orchestrator.objects.network.Protocol;
 import org.junit.jupiter.api.Test;
 
 /** Tests reachability under network policies with the kernel's nftables. */

@@ -22,7 +22,7 @@ import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -19,7 +19,7 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.network.PolicyPeerIndex.IndexedPod;
-import kontiki.orchestrator.client.network.PolicyPod;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex.IndexedPod;
+import kontiki.orchestrator.objects.network.PolicyPod;
 import org.junit.jupiter.api.Test;
 
 class CachedPolicyPodTest {

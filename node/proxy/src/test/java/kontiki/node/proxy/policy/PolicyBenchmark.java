@@ -9,7 +9,7 @@ import java.lang.management.MemoryType;
 import java.util.List;
 import java.util.Map;
 import kontiki.base.process.CommandRunner;
-import kontiki.orchestrator.client.network.PolicyPod;
+import kontiki.orchestrator.objects.network.PolicyPod;
 
 /**
  * Measures one NetworkPolicy with many peers and ports: the planning in the JVM, and nft loading

@@ -3,7 +3,7 @@ package kontiki.node.proxy.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 import org.junit.jupiter.api.Test;
 
 /** Tests which flows are deleted when a Service changes but its pods stay the same. */

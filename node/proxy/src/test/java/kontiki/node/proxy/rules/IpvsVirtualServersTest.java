@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import kontiki.node.proxy.rules.IpvsVirtualServers.Server;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.network.IpAddressParser;
+import kontiki.orchestrator.objects.network.IpAddressParser;
 import org.junit.jupiter.api.Test;
 
 class IpvsVirtualServersTest {

@@ -1,7 +1,7 @@
 package kontiki.node.proxy.rules;
 
 import java.util.List;
-import kontiki.orchestrator.client.network.Protocol;
+import kontiki.orchestrator.objects.network.Protocol;
 
 /** Sample Services and endpoints for tests. */
 final class ServiceFixtures {

@@ -5,15 +5,11 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -21,14 +17,16 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.ContextClient;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.UnstructuredClient;
+import kontiki.orchestrator.client.Watch;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.UpgradedConnection;
 import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's connection to the API server. Sends requests by path and parses responses as JSON.
- * Any thread may send requests; only one may use discovery.
+ * A command's {@link UnstructuredClient}, with its namespace, discovery, warnings and streams. Any
+ * thread may send requests; only one may use discovery.
  */
 public final class CtlApiConnection implements AutoCloseable {
   public static final String JSON = "application/json";
@@ -36,8 +34,6 @@ public final class CtlApiConnection implements AutoCloseable {
   /** Accepts a server-side Table, or JSON from a server that has none. */
   public static final String TABLE =
       "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
-
-  private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
   private final ApiClient client;
   private final ContextClient context;
@@ -82,7 +78,7 @@ public final class CtlApiConnection implements AutoCloseable {
 
   /** Sends a GET request, or throws ApiException if it fails. */
   public JsonObject get(String path, String accept) {
-    return send(ApiRequest.get(path).withHeader("Accept", accept));
+    return client.unstructured().send(request(path, accept));
   }
 
   /** Sends a GET request that accepts JSON. */
@@ -92,20 +88,13 @@ public final class CtlApiConnection implements AutoCloseable {
 
   /** Like {@link #get(String)}, but returns empty if the object does not exist. */
   public Optional<JsonObject> find(String path) {
-    try {
-      return Optional.of(get(path));
-    } catch (ApiException e) {
-      if (e.isNotFound()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return client.unstructured().find(path);
   }
 
   /** Sends a JSON body, or throws ApiException if the request fails. */
   public JsonObject send(String method, String path, String contentType, JsonObject body) {
     try {
-      return send(ApiRequest.of(method, path, contentType, Json.write(body)));
+      return client.unstructured().send(method, path, contentType, body);
     } catch (ApiException e) {
       throw SecretOutputRedactor.redactError(e, body);
     }
@@ -114,8 +103,9 @@ public final class CtlApiConnection implements AutoCloseable {
   /** Sends a patch of an object. An error does not quote the values that it sets in a Secret. */
   public JsonObject patch(String path, String kind, ObjectPatch patch) {
     try {
-      return send(
-          ApiRequest.of("PATCH", path, patch.type().contentType(), Json.write(patch.body())));
+      return client
+          .unstructured()
+          .send(ApiRequest.of("PATCH", path, patch.type().contentType(), Json.write(patch.body())));
     } catch (ApiException e) {
       throw patch.body() instanceof JsonObject changes
           ? SecretOutputRedactor.redactError(e, changes.deepCopy().put("kind", kind))
@@ -124,65 +114,31 @@ public final class CtlApiConnection implements AutoCloseable {
   }
 
   /** Sends a POST request as another user, which needs the permission to impersonate. */
-  public JsonObject postAs(String user, List<String> groups, String path, JsonObject body)
-      throws IOException, InterruptedException {
-    // An ApiRequest cannot repeat a header.
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(client.server() + path))
-            .timeout(ApiRequest.DEFAULT_TIMEOUT)
-            .headers("Content-Type", JSON, "Accept", JSON)
-            .header("Impersonate-User", Headers.encodeText(user))
-            .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(body)));
-    groups.forEach(group -> request.header("Impersonate-Group", Headers.encodeText(group)));
-    try (ContextClient current = context.withServer(URI.create(client.server()))) {
-      HttpResponse<InputStream> response = current.send(request);
-      warningHeaders.accept(response.headers().allValues("warning"));
-      try (InputStream in = response.body()) {
-        byte[] bytes = in.readNBytes(MAX_RESPONSE_BYTES);
-        if (response.statusCode() >= 300) {
-          throw ApiClient.exceptionFor(response.statusCode(), bytes);
-        }
-        return Json.parseObject(bytes, JsonLimits.TRUSTED);
-      }
+  public JsonObject postAs(String user, List<String> groups, String path, JsonObject body) {
+    ApiRequest request = ApiRequest.of("POST", path, JSON, Json.write(body));
+    Headers headers = request.headers().with("Impersonate-User", Headers.encodeText(user));
+    for (String group : groups) {
+      headers = headers.with("Impersonate-Group", Headers.encodeText(group));
     }
-  }
-
-  private JsonObject send(ApiRequest request) {
-    try (ApiTransport.Answer response = client.raw(request)) {
-      byte[] bytes = response.body().readNBytes(MAX_RESPONSE_BYTES);
-      if (response.status() >= 300) {
-        throw ApiClient.exceptionFor(response.status(), bytes);
-      }
-      if (bytes.length == MAX_RESPONSE_BYTES) {
-        throw new ApiException(
-            413,
-            "TooLarge",
-            "the response exceeds %d MiB: choose a namespace or a selector"
-                .formatted(MAX_RESPONSE_BYTES >> 20));
-      }
-      return Json.parseObject(bytes, JsonLimits.TRUSTED);
-    } catch (IOException e) {
-      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + e);
-    }
+    return client.unstructured().send(request.withHeaders(headers));
   }
 
   /** Like {@link #stream}, but returns the response whatever its status is. */
   public ApiTransport.Answer open(String path, String accept) {
-    return client.raw(ApiRequest.get(path).withHeader("Accept", accept));
+    return client.raw(request(path, accept));
   }
 
-  /** Opens a watch or log stream, or throws ApiException. Closing the response cancels it. */
+  /** Opens a stream such as a log, or throws ApiException. Closing the response cancels it. */
   public ApiTransport.Answer stream(String path, String accept) {
-    ApiTransport.Answer response = open(path, accept);
-    if (response.status() < 300) {
-      return response;
-    }
-    try (response;
-        InputStream body = response.body()) {
-      throw ApiClient.exceptionFor(response.status(), body.readNBytes(MAX_RESPONSE_BYTES));
-    } catch (IOException e) {
-      throw ApiClient.exceptionFor(response.status(), new byte[0]);
-    }
+    return client.open(request(path, accept));
+  }
+
+  public Watch<JsonObject> watch(String path, String accept) {
+    return client.unstructured().watch(request(path, accept));
+  }
+
+  static ApiRequest request(String path, String accept) {
+    return ApiRequest.get(path).withHeader("Accept", accept);
   }
 
   @Override
@@ -236,15 +192,5 @@ public final class CtlApiConnection implements AutoCloseable {
     try (upgraded) {
       throw ApiClient.exceptionFor(upgraded.status(), upgraded.readBody());
     }
-  }
-
-  /** URL-encodes a query parameter or path segment. */
-  public static String urlEncode(String value) {
-    return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
-  }
-
-  /** Parses one line of a watch stream. */
-  public static JsonObject parseWatchEvent(String line) {
-    return Json.parseObject(line.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED);
   }
 }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import org.jspecify.annotations.Nullable;
 
 /** An object as read from the server, with its resource. */
@@ -59,7 +60,7 @@ public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject j
       ResourceDiscovery.Resource resource,
       String namespace,
       @Nullable String selector) {
-    String query = selector == null ? "" : "?labelSelector=" + CtlApiConnection.urlEncode(selector);
+    String query = selector == null ? "" : "?labelSelector=" + ApiRequest.escape(selector);
     return PagedList.readAll(session, resource.path(namespace) + query, CtlApiConnection.JSON)
         .objects("items")
         .stream()

@@ -1,9 +1,5 @@
 package kontiki.orchestrator.cli.client;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -13,7 +9,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 
 /** Waits for an object to reach a state, using list and watch. Survives API server restarts. */
 public record ObjectWaiter(
@@ -85,22 +83,14 @@ public record ObjectWaiter(
   /** Returns false if the watch closed and the object must be listed again. */
   private boolean watch(JsonObject list, Predicate<Optional<CtlFetchedObject>> done) {
     String from = "&watch=1&resourceVersion=" + list.stringAt("metadata", "resourceVersion");
-    try (ApiTransport.Answer response = session.stream(path() + from, CtlApiConnection.JSON);
-        BufferedReader lines =
-            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlApiConnection.parseWatchEvent(line);
-        String type = event.string("type", "");
-        if (type.equals("ERROR")) {
-          return false;
-        }
-        CtlFetchedObject object = new CtlFetchedObject(resource, event.ensureObject("object"));
-        if (done.test(type.equals("DELETED") ? Optional.empty() : Optional.of(object))) {
+    try (Watch<JsonObject> watch = session.watch(path() + from, CtlApiConnection.JSON)) {
+      for (WatchEvent<JsonObject> event = watch.next(); event != null; event = watch.next()) {
+        CtlFetchedObject object = new CtlFetchedObject(resource, event.object());
+        if (done.test(
+            event.type() == WatchEvent.Type.DELETED ? Optional.empty() : Optional.of(object))) {
           return true;
         }
       }
-      return false;
-    } catch (IOException interrupted) {
       return false;
     }
   }
@@ -114,6 +104,6 @@ public record ObjectWaiter(
   private String path() {
     return resource.path(namespace)
         + "?fieldSelector="
-        + CtlApiConnection.urlEncode(PagedList.fieldEquals("metadata.name", name));
+        + ApiRequest.escape(PagedList.fieldEquals("metadata.name", name));
   }
 }

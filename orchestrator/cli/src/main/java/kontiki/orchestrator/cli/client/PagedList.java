@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiRequest;
 
 /** Reads a list in pages, so that neither the server nor the client holds it as one response. */
 public final class PagedList {
@@ -90,29 +91,16 @@ public final class PagedList {
       String firstPageOptions,
       String accept,
       Predicate<JsonObject> consumer) {
-    String next = "";
-    while (true) {
-      JsonObject page =
-          session.get(
-              request
-                  + (next.isEmpty()
-                      ? firstPageOptions
-                      : "&continue=" + CtlApiConnection.urlEncode(next)),
-              accept);
-      JsonObject metadata = page.ensureObject("metadata");
-      next = metadata.string("continue", "");
-      if (!consumer.test(page) || next.isEmpty()) {
-        return metadata.string("resourceVersion", "");
-      }
-    }
+    return session
+        .client()
+        .unstructured()
+        .readPages(CtlApiConnection.request(request, accept), firstPageOptions, consumer);
   }
 
   private static String firstPage(String path, String fieldSelector) {
     return path
         + "?limit="
         + PAGE_SIZE
-        + (fieldSelector.isEmpty()
-            ? ""
-            : "&fieldSelector=" + CtlApiConnection.urlEncode(fieldSelector));
+        + (fieldSelector.isEmpty() ? "" : "&fieldSelector=" + ApiRequest.escape(fieldSelector));
   }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import kontiki.base.cli.UsageErrorFormatter;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiRequest;
 
 /**
  * The resources that the API server serves, read from aggregated discovery (KEP-3352). They are
@@ -108,7 +109,7 @@ public final class ResourceDiscovery {
           "invalid %s \"%s\": it may not be '.' or '..', or contain '/' or '%%'"
               .formatted(what, name));
     }
-    return CtlApiConnection.urlEncode(name);
+    return ApiRequest.escape(name);
   }
 
   private final List<Resource> resources;

@@ -7,9 +7,10 @@ import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /**
  * Lists and purges the volumes that nodes keep of deleted PVCs and of replaced volumes, and builds
@@ -104,7 +105,7 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
 
   private String path() {
     return "/deletedvolumes/v1"
-        + (namespace.isEmpty() ? "" : "/namespaces/" + CtlApiConnection.urlEncode(namespace));
+        + (namespace.isEmpty() ? "" : "/namespaces/" + ApiRequest.escape(namespace));
   }
 
   public Listing list() {
@@ -148,9 +149,7 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
   private void send(String method, DeletedVolume volume) {
     String query =
         "?node=%s&volume=%s"
-            .formatted(
-                CtlApiConnection.urlEncode(volume.node()),
-                CtlApiConnection.urlEncode(volume.volume()));
+            .formatted(ApiRequest.escape(volume.node()), ApiRequest.escape(volume.volume()));
     session.send(method, path() + query, CtlApiConnection.JSON, new JsonObject());
   }
 

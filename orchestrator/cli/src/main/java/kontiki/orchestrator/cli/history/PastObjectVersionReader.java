@@ -12,6 +12,8 @@ import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.WatchEvent;
 import kontiki.orchestrator.logs.EventQuery;
 
 /**
@@ -72,8 +74,7 @@ public record PastObjectVersionReader(
   }
 
   private String selector() {
-    return "&fieldSelector="
-        + CtlApiConnection.urlEncode(PagedList.fieldEquals("metadata.name", name));
+    return "&fieldSelector=" + ApiRequest.escape(PagedList.fieldEquals("metadata.name", name));
   }
 
   /** Returns the current object, or empty if it does not exist. */
@@ -198,9 +199,9 @@ public record PastObjectVersionReader(
             session,
             resource.path(namespace) + "?timeoutSeconds=1" + selector(),
             from,
-            (type, object) -> {
-              if (type.equals("DELETED")) {
-                deletions.add(revision(object));
+            event -> {
+              if (event.type() == WatchEvent.Type.DELETED) {
+                deletions.add(revision(event.object()));
               }
             });
       } catch (ApiException e) {

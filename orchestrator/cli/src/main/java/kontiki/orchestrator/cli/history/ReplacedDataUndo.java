@@ -8,6 +8,7 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.history.DeletedVolumeClient.DeletedVolume;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 
 /**
  * Gives an existing PVC the data back that a restore has replaced, and deletes its pods, so that
@@ -109,7 +110,7 @@ record ReplacedDataUndo(CtlApiConnection session, JsonObject pvc, Consumer<Strin
   }
 
   private String podsPath() {
-    return "/api/v1/namespaces/" + CtlApiConnection.urlEncode(session.namespace()) + "/pods";
+    return "/api/v1/namespaces/" + ApiRequest.escape(session.namespace()) + "/pods";
   }
 
   private String name() {

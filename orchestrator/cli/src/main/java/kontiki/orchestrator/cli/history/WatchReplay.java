@@ -1,16 +1,13 @@
 package kontiki.orchestrator.cli.history;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 
 /**
  * Watches from a past revision. The API server's watch cache retains the latest events of each
@@ -24,7 +21,7 @@ public final class WatchReplay {
   private WatchReplay() {}
 
   /**
-   * Passes the type and object of each event to the consumer, until the server closes the watch.
+   * Passes each event to the consumer, until the server closes the watch.
    *
    * @param path a collection, with a query that sets timeoutSeconds
    * @throws ApiException with {@link ApiException#isGone} if the revision is too old to watch from
@@ -33,26 +30,10 @@ public final class WatchReplay {
       CtlApiConnection session,
       String path,
       long revision,
-      BiConsumer<String, JsonObject> consumer) {
-    try (ApiTransport.Answer response =
-            session.stream(
-                path + "&watch=true&resourceVersion=" + revision, CtlApiConnection.JSON);
-        BufferedReader lines =
-            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlApiConnection.parseWatchEvent(line);
-        JsonObject object = event.ensureObject("object");
-        String type = event.string("type", "");
-        if (type.equals("ERROR")) {
-          throw new ApiException(
-              (int) object.integer("code", 500),
-              object.string("reason", ""),
-              object.string("message", ""));
-        }
-        consumer.accept(type, object);
-      }
-    } catch (IOException e) {
-      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + e);
+      Consumer<WatchEvent<JsonObject>> consumer) {
+    try (Watch<JsonObject> watch =
+        session.watch(path + "&watch=true&resourceVersion=" + revision, CtlApiConnection.JSON)) {
+      watch.forEach(consumer);
     }
   }
 

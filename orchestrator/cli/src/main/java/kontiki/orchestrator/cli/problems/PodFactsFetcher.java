@@ -20,7 +20,8 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.problems.checks.LogDiagnoser;
 import kontiki.orchestrator.cli.problems.checks.ObjectTrimmer;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.PodFacts;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.objects.PodFacts;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -103,7 +104,7 @@ public final class PodFactsFetcher {
             + "/log?"
             + RECENT_LINES
             + "&container="
-            + CtlApiConnection.urlEncode(container.string("name", ""));
+            + ApiRequest.escape(container.string("name", ""));
     try {
       String log = new String(BoundedRequests.read(session, path, MAX_BYTES), UTF_8);
       LogDiagnoser.repeatedError(log.lines().toList())

@@ -16,6 +16,7 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.problems.checks.LogDiagnoser;
 import kontiki.orchestrator.cli.problems.checks.Problem;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 
 /** Adds the ends of logs to root causes. It reads each log once. Not thread-safe. */
 final class ProblemLogReader {
@@ -105,10 +106,7 @@ final class ProblemLogReader {
         ResourceDiscovery.PODS.path(source.namespace(), source.pod())
             + "/log?container=%s&previous=%s&tailLines=%s&limitBytes=%s"
                 .formatted(
-                    CtlApiConnection.urlEncode(source.container()),
-                    source.previous(),
-                    lines,
-                    MAX_LOG_BYTES);
+                    ApiRequest.escape(source.container()), source.previous(), lines, MAX_LOG_BYTES);
     String text = new String(BoundedRequests.read(session, path, MAX_LOG_BYTES), UTF_8);
     return new Log(source, text.isEmpty() ? List.of() : List.of(text.split("\r?\n")), "");
   }
@@ -117,8 +115,7 @@ final class ProblemLogReader {
   private static Log search(CtlApiConnection session, Problem.LogSource source, int lines) {
     String path =
         "/logsearch/v1/namespaces/%s/logs?owner=%s&tailLines=%s"
-            .formatted(
-                source.namespace(), CtlApiConnection.urlEncode("Job/" + source.job()), lines);
+            .formatted(source.namespace(), ApiRequest.escape("Job/" + source.job()), lines);
     String text = new String(BoundedRequests.read(session, path, MAX_LOG_BYTES), UTF_8);
     List<JsonObject> records =
         text.substring(0, text.lastIndexOf('\n') + 1)

@@ -27,7 +27,7 @@ import kontiki.orchestrator.cli.problems.checks.ObjectName;
 import kontiki.orchestrator.cli.problems.checks.ObjectTrimmer;
 import kontiki.orchestrator.cli.problems.checks.UnreadableObjectProblem;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.settings.SettingChecker;
+import kontiki.orchestrator.objects.settings.SettingChecker;
 
 /** Reads what the checks need, and records what it could not read. Used once, by one thread. */
 public final class SnapshotReader {

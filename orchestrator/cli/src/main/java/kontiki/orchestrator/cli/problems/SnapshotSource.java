@@ -2,8 +2,8 @@ package kontiki.orchestrator.cli.problems;
 
 import java.util.List;
 import java.util.stream.Stream;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
-import kontiki.orchestrator.client.settings.SettingChecker;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.objects.settings.SettingChecker;
 
 /**
  * A list that the checks read.
@@ -134,7 +134,7 @@ record SnapshotSource(
         ? this
         : new SnapshotSource(
             kind,
-            root + "/namespaces/" + CtlApiConnection.urlEncode(namespace),
+            root + "/namespaces/" + ApiRequest.escape(namespace),
             plural,
             fieldSelector,
             subject,

@@ -1,10 +1,5 @@
 package kontiki.orchestrator.cli.simulate;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -16,14 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedPods {
   private static final String PODS = "/api/v1/pods?labelSelector=";
-  private static final String PAGE = "&limit=500&continue=";
+  private static final String PAGE = "&limit=500";
   private static final String WATCH = "&watch=true&allowWatchBookmarks=true&resourceVersion=";
 
   private static final Duration REWATCH_DELAY = Duration.ofMillis(500);
@@ -116,8 +109,6 @@ public final class SimulatedPods {
         refusal = e.isGone() || e.isRetriable() ? null : e;
         version = e.isGone() ? "" : version;
         Thread.sleep(REWATCH_DELAY);
-      } catch (IOException e) {
-        Thread.sleep(REWATCH_DELAY);
       }
     }
     throw new InterruptedException();
@@ -126,42 +117,31 @@ public final class SimulatedPods {
   /** Not every server can send the existing pods in a watch: that needs a recent etcd. */
   private void list() {
     Set<String> uids = new HashSet<>();
-    JsonObject metadata = new JsonObject();
-    do {
-      String next = URLEncoder.encode(metadata.string("continue", ""), StandardCharsets.UTF_8);
-      JsonObject page =
-          Json.parseObject(client.get(PODS + labelSelector + PAGE + next), JsonLimits.TRUSTED);
-      for (JsonObject pod : page.objects("items")) {
-        uids.add(pod.ensureObject("metadata").string("uid", ""));
-        onPodEvent(false, pod);
-      }
-      metadata = page.ensureObject("metadata");
-    } while (!metadata.string("continue", "").isEmpty());
+    version =
+        client
+            .unstructured()
+            .readPages(
+                ApiRequest.get(PODS + labelSelector + PAGE),
+                "",
+                page -> {
+                  for (JsonObject pod : page.objects("items")) {
+                    uids.add(pod.stringOrEmpty("metadata", "uid"));
+                    onPodEvent(false, pod);
+                  }
+                  return true;
+                });
     stages.keySet().retainAll(uids);
-    version = metadata.string("resourceVersion", "");
   }
 
-  private void watch() throws IOException {
-    String path = PODS + labelSelector + WATCH + version;
-    try (ApiTransport.Answer response = client.raw(ApiRequest.get(path))) {
-      if (response.status() >= 300) {
-        throw ApiClient.exceptionFor(response.status(), response.body().readAllBytes());
-      }
-      BufferedReader lines =
-          new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlApiConnection.parseWatchEvent(line);
-        JsonObject object = event.ensureObject("object");
-        String type = event.string("type", "");
-        if (type.equals("ERROR")) {
-          throw ApiClient.exceptionFor(
-              Math.toIntExact(object.integer("code", 500)), Json.write(object));
+  private void watch() {
+    ApiRequest request = ApiRequest.get(PODS + labelSelector + WATCH + version);
+    try (Watch<JsonObject> watch = client.unstructured().watch(request)) {
+      watch.forEach(event -> {
+        if (event.type() != WatchEvent.Type.BOOKMARK) {
+          onPodEvent(event.type() == WatchEvent.Type.DELETED, event.object());
         }
-        if (!type.equals("BOOKMARK")) {
-          onPodEvent(type.equals("DELETED"), object);
-        }
-        version = object.ensureObject("metadata").string("resourceVersion", version);
-      }
+        version = event.object().ensureObject("metadata").string("resourceVersion", version);
+      });
     }
   }
 

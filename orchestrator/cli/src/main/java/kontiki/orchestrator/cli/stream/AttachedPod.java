@@ -9,6 +9,7 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ObjectWaiter;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 
 /** Attaches to the first container of a new pod and waits for it to exit, for {@code run}. */
 final class AttachedPod {
@@ -43,7 +44,7 @@ final class AttachedPod {
       new ContainerStreams(session, pod, () -> await(STATUS_TIMEOUT, this::hasExited), notices)
           .connect(!hasExited());
     } else {
-      String name = CtlApiConnection.urlEncode(container.string("name", ""));
+      String name = ApiRequest.escape(container.string("name", ""));
       session.print(pod.path() + "/log?follow=true&container=" + name);
     }
     if (!pod.string("spec", "restartPolicy").equals("Never")) {

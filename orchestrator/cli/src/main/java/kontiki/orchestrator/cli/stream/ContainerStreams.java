@@ -15,8 +15,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
-import kontiki.orchestrator.client.StartOnAttach;
+import kontiki.orchestrator.objects.StartOnAttach;
 import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ public record ContainerStreams(
   }
 
   private String path(String subresource) {
-    String name = CtlApiConnection.urlEncode(container().string("name", ""));
+    String name = ApiRequest.escape(container().string("name", ""));
     return pod.path() + "/" + subresource + "?container=" + name;
   }
 

@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.logs.LogItem;
 import kontiki.orchestrator.logs.LogItemReader;
@@ -112,15 +113,13 @@ public record LogSearchClient(
     StringJoiner text = new StringJoiner("&");
     List.of(otherParameters).forEach(text::add);
     BiConsumer<String, List<String>> add =
-        (name, values) ->
-            values.forEach(one -> text.add(name + "=" + CtlApiConnection.urlEncode(one)));
+        (name, values) -> values.forEach(one -> text.add(name + "=" + ApiRequest.escape(one)));
     query.parameters().forEach(add);
     add.accept("node", nodes);
     if (since.isPositive()) {
       text.add("sinceSeconds=" + Math.ceilDiv(since.toNanos(), 1_000_000_000));
     }
-    String scope =
-        namespace.isEmpty() ? "" : "/namespaces/" + CtlApiConnection.urlEncode(namespace);
+    String scope = namespace.isEmpty() ? "" : "/namespaces/" + ApiRequest.escape(namespace);
     return "/logsearch/v1" + scope + "/logs?" + text;
   }
 }

@@ -25,6 +25,7 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.logs.LogOrigin;
 import kontiki.orchestrator.logs.LogQuery;
@@ -363,7 +364,7 @@ public final class LogsCommand extends AbstractCtlCommand {
   private Source source(CtlApiConnection session, String pod, String name) {
     StringBuilder path = new StringBuilder(ResourceDiscovery.PODS.path(session.namespace(), pod));
     path.append("/log?container=")
-        .append(CtlApiConnection.urlEncode(name))
+        .append(ApiRequest.escape(name))
         .append("&follow=")
         .append(follow);
     path.append("&previous=").append(previous).append("&timestamps=").append(timestamps);
@@ -375,7 +376,7 @@ public final class LogsCommand extends AbstractCtlCommand {
       path.append("&sinceSeconds=").append(Math.ceilDiv(since.toNanos(), 1_000_000_000));
     }
     if (sinceTime != null) {
-      path.append("&sinceTime=").append(CtlApiConnection.urlEncode(sinceTime));
+      path.append("&sinceTime=").append(ApiRequest.escape(sinceTime));
     }
     return new Source(
         path.toString(), Objects.equals(prefix, true) ? "[pod/" + pod + "/" + name + "] " : "");

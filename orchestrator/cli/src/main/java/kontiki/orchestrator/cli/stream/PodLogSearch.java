@@ -15,6 +15,7 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.logs.LogOrigin;
 import kontiki.orchestrator.logs.LogQuery;
@@ -172,7 +173,7 @@ public final class PodLogSearch {
     StringBuilder path =
         new StringBuilder(ResourceDiscovery.PODS.path(origin.namespace(), origin.pod()))
             .append("/log?timestamps=true&container=")
-            .append(CtlApiConnection.urlEncode(origin.container()))
+            .append(ApiRequest.escape(origin.container()))
             .append(previous ? "&previous=true" : "")
             .append(part.follow() ? "&follow=true" : "");
     if (part.since().isAfter(Instant.EPOCH)) {

@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.pki.transport.streams.SpdyConnection;
 
 /**
@@ -84,8 +85,8 @@ public final class RemoteProcess implements Closeable {
   /** Returns the path that runs a command in a container. */
   public static String execPath(CtlFetchedObject pod, String container, List<String> command) {
     StringBuilder path = new StringBuilder(pod.path());
-    path.append("/exec?container=").append(CtlApiConnection.urlEncode(container));
-    command.forEach(word -> path.append("&command=").append(CtlApiConnection.urlEncode(word)));
+    path.append("/exec?container=").append(ApiRequest.escape(container));
+    command.forEach(word -> path.append("&command=").append(ApiRequest.escape(word)));
     return path.toString();
   }
 

@@ -16,6 +16,7 @@ import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.history.PastObjectVersionReader;
 import kontiki.orchestrator.cli.timeline.VersionRangeReader.KnownObject;
+import kontiki.orchestrator.client.ApiRequest;
 
 /**
  * Finds the pods that a workload had in a range of time. An event names a revision at which its pod
@@ -118,7 +119,7 @@ record PastPodFinder(
         api,
         ResourceDiscovery.PODS.path(workload.namespace())
             + "?labelSelector="
-            + CtlApiConnection.urlEncode(selector),
+            + ApiRequest.escape(selector),
         revision,
         pod -> {
           Instant created = Timestamps.parse(pod.stringOrEmpty("metadata", "creationTimestamp"));

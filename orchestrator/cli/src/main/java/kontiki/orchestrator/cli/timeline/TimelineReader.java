@@ -22,6 +22,7 @@ import kontiki.orchestrator.cli.history.ObjectWrite;
 import kontiki.orchestrator.cli.history.RevisionTimes;
 import kontiki.orchestrator.cli.timeline.ObjectVersions.Step;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 
 /**
  * Joins the changes, events, restarts, usage and logs of a pod or workload, with the caller's
@@ -315,18 +316,15 @@ public final class TimelineReader {
     List<JsonObject> running =
         usageItems(
             workload.isPod()
-                ? "/" + CtlApiConnection.urlEncode(workload.name()) + "?history=true"
-                : "?history=true&labelSelector="
-                    + CtlApiConnection.urlEncode(workload.podSelector(object)));
+                ? "/" + ApiRequest.escape(workload.name()) + "?history=true"
+                : "?history=true&labelSelector=" + ApiRequest.escape(workload.podSelector(object)));
     String known =
         objects.stream()
             .filter(one -> one.last().at("spec", "nodeName") != null)
             .map(one -> one.last().at("spec", "nodeName") + "/" + one.uid())
             .collect(Collectors.joining(","));
     List<JsonObject> named =
-        known.isEmpty()
-            ? List.of()
-            : usageItems("?history=true&pods=" + CtlApiConnection.urlEncode(known));
+        known.isEmpty() ? List.of() : usageItems("?history=true&pods=" + ApiRequest.escape(known));
     // Both responses have the running pods.
     Set<String> names =
         named.stream()
@@ -345,7 +343,7 @@ public final class TimelineReader {
     JsonObject response =
         api.find(
                 "/apis/metrics.k8s.io/v1beta1/namespaces/%s/pods%s"
-                    .formatted(CtlApiConnection.urlEncode(workload.namespace()), request))
+                    .formatted(ApiRequest.escape(workload.namespace()), request))
             .filter(one -> "UsageHistory".equals(one.get("kind")))
             .orElseGet(JsonObject::new);
     response

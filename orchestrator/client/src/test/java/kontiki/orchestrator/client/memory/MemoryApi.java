@@ -150,7 +150,8 @@ public final class MemoryApi implements ApiTransport {
                   ? writes.create(path, body)
                   : writes.postSubresource(path, body));
       case "PUT" -> ok(200, writes.replace(path, body));
-      case "PATCH" -> ok(200, writes.patch(path, body, request.headers().get("Content-Type")));
+      case "PATCH" ->
+          ok(200, writes.patch(path, body, request.headers().first("Content-Type").orElse(null)));
       case "DELETE" -> ok(200, delete(path, body));
       default -> throw new ApiException(405, "MethodNotAllowed", request.method());
     };

@@ -17,11 +17,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ImageInspection.Accounts;
-import kontiki.orchestrator.client.ImageInspection.HealthCheck;
-import kontiki.orchestrator.client.ImageInspection.Request;
-import kontiki.orchestrator.client.ImageInspection.Result;
-import kontiki.orchestrator.client.ImageInspection.User;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeNode;
@@ -37,6 +32,11 @@ import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.SecurityTranslator;
 import kontiki.orchestrator.compose.translate.ServicePlan;
+import kontiki.orchestrator.objects.ImageInspection.Accounts;
+import kontiki.orchestrator.objects.ImageInspection.HealthCheck;
+import kontiki.orchestrator.objects.ImageInspection.Request;
+import kontiki.orchestrator.objects.ImageInspection.Result;
+import kontiki.orchestrator.objects.ImageInspection.User;
 import org.jspecify.annotations.Nullable;
 
 /** Adds {@link ClusterFacts} to a project. It changes no service. Used by one thread. */

@@ -10,10 +10,10 @@ import java.util.Set;
 import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ImageInspection;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.objects.ImageInspection;
 
 /** Asks kubelets for an {@link ImageInspection}, with pods that it deletes afterwards. */
 record InspectionPods(ImageChecker checker) {

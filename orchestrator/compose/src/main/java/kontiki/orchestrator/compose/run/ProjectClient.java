@@ -17,11 +17,12 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** Reads and writes the objects of one project, in its namespace. */
 public record ProjectClient(CtlApiConnection connection, String project) implements AutoCloseable {
@@ -44,7 +45,7 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
   }
 
   List<ProjectObject> list(ObjectKind kind, String namespace, String labelSelector) {
-    String selector = CtlApiConnection.urlEncode(labelSelector);
+    String selector = ApiRequest.escape(labelSelector);
     return connection
         .get(kind.path(namespace) + "?labelSelector=" + selector)
         .objects("items")
@@ -155,8 +156,7 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
   /** Returns the message of the latest warning event of an object. */
   Optional<String> lastWarning(ProjectObject object) {
     String selector =
-        CtlApiConnection.urlEncode(
-            "type=Warning,involvedObject.uid=" + object.text("metadata", "uid"));
+        ApiRequest.escape("type=Warning,involvedObject.uid=" + object.text("metadata", "uid"));
     return connection
         .get(ResourceDiscovery.EVENTS.path(namespace()) + "?fieldSelector=" + selector)
         .objects("items")
@@ -171,7 +171,7 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
     list(ObjectKind.POD).stream()
         .filter(pod -> pod.text("metadata", "deletionTimestamp").isEmpty())
         .forEach(pod -> services.put(pod.text("metadata", "uid"), pod.service()));
-    String selector = CtlApiConnection.urlEncode("reason=" + ComposeMetadata.NOT_APPLIED);
+    String selector = ApiRequest.escape("reason=" + ComposeMetadata.NOT_APPLIED);
     return connection
         .get(ResourceDiscovery.EVENTS.path(namespace()) + "?fieldSelector=" + selector)
         .objects("items")

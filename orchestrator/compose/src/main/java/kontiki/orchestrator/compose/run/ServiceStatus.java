@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /**
  * The state of a service at one moment.

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ImageInspection.Request;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.run.InspectionPods.Found;
 import kontiki.orchestrator.compose.run.InspectionPods.Query;
@@ -21,6 +20,7 @@ import kontiki.orchestrator.compose.translate.CopyContainer;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ServicePlan;
+import kontiki.orchestrator.objects.ImageInspection.Request;
 
 /**
  * Moves the data of anonymous volumes from pods to their new PVCs. Release 1.1.0 kept it in

@@ -16,12 +16,12 @@ import kontiki.base.platform.Platform;
 import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ServicePlan;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /**
  * Keeps the volumes of a group on one node's disk. Pod affinity does that only while another pod of

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ImageInspection;
-import kontiki.orchestrator.client.ImageInspection.Accounts;
-import kontiki.orchestrator.client.ImageInspection.HealthCheck;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.objects.ImageInspection;
+import kontiki.orchestrator.objects.ImageInspection.Accounts;
+import kontiki.orchestrator.objects.ImageInspection.HealthCheck;
 import org.jspecify.annotations.Nullable;
 
 /**

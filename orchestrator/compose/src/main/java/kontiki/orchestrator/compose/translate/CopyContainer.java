@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ImageInspection;
+import kontiki.orchestrator.objects.ImageInspection;
 
 /** The init container that copies an image's files into empty volumes. */
 public final class CopyContainer {

@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ContainerLimits;
-import kontiki.orchestrator.client.ContainerLimits.Ulimit;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.objects.ContainerLimits;
+import kontiki.orchestrator.objects.ContainerLimits.Ulimit;
 
 /** Translates {@code ulimits} and the PID limit into an annotation for the kubelet. */
 final class LimitTranslator {

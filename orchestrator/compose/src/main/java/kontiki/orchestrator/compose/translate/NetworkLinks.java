@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /**
  * Computes the objects that connect the projects on shared networks: in each project's namespace, a

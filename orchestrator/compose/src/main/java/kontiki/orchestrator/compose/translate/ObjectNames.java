@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** The names and labels of a project's objects. */
 public final class ObjectNames {

@@ -11,8 +11,8 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** Translates a service's namespaces, name resolution and shutdown into a pod spec. */
 final class PodTranslator {

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.PortRange;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** Translates the ports and DNS names of one service into Services. Not thread-safe. */
 final class PortTranslator {

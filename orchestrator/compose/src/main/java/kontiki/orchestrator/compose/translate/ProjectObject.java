@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** An API object of a project, either as translated or as read from the cluster. */
 public record ProjectObject(ObjectKind kind, JsonObject json) {

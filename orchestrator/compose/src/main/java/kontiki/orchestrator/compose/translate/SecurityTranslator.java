@@ -9,9 +9,9 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import kontiki.base.SafeSysctls;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ImageInspection.Accounts;
-import kontiki.orchestrator.client.ImageInspection.User;
 import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.objects.ImageInspection.Accounts;
+import kontiki.orchestrator.objects.ImageInspection.User;
 
 /** Translates a service's user and privileges. A restriction that cannot be kept is refused. */
 public final class SecurityTranslator {

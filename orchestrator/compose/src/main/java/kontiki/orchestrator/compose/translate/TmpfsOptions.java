@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ScalarTypes;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /**
  * One tmpfs of a service, in the short or the long syntax.

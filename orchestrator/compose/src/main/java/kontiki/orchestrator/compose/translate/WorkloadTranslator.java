@@ -3,8 +3,8 @@ package kontiki.orchestrator.compose.translate;
 import java.util.List;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /** Wraps a pod spec in a Deployment, StatefulSet, DaemonSet or Job. */
 final class WorkloadTranslator {

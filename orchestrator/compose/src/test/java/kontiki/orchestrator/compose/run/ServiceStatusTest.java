@@ -9,9 +9,9 @@ import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

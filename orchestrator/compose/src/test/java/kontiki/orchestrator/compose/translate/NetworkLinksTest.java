@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.compose.translate.NetworkLinks.Member;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.junit.jupiter.api.Test;
 
 class NetworkLinksTest {

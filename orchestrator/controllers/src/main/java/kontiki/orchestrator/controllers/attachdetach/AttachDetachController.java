@@ -29,12 +29,12 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +71,7 @@ public final class AttachDetachController extends Controller {
     cluster.volumeClaims.handler(ResourceHandler.each(this::enqueueVolumeOf));
     cluster.pods.handler(
         ResourceHandler.each(pod ->
-            Indexes.claims(pod)
+            Claims.keysOf(pod)
                 .forEach(key -> claimStore.get(key).ifPresent(this::enqueueVolumeOf))));
     cluster.volumeAttachments.handler(ResourceHandler.each(this::enqueueVolumeOf));
     cluster.nodes.handler(

@@ -12,8 +12,8 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /** A scheduled pod that needs a CSI volume, and the PV through which it uses the volume. */
 record VolumeConsumer(Pod pod, PersistentVolume volume) {

@@ -1,7 +1,7 @@
 package kontiki.orchestrator.controllers.autoscaling;
 
 import java.time.Duration;
-import kontiki.orchestrator.client.DurationFlag;
+import kontiki.orchestrator.component.DurationFlag;
 import picocli.CommandLine.Option;
 
 /** HPA settings that apply unless an HPA overrides them. */

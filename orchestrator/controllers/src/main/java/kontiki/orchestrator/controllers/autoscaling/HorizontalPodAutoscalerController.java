@@ -13,13 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerPlan.Outcome;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**

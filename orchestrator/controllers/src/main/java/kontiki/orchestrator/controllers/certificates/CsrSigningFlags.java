@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.client.DurationFlag;
+import kontiki.orchestrator.component.DurationFlag;
 import kontiki.pki.ca.RequestSigner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Computes the rules of a ClusterRole from its {@code aggregationRule}. Pure. */
 final class AggregatedRoleRules {

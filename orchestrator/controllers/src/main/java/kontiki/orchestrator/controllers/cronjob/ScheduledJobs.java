@@ -16,9 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Builds a CronJob's Jobs, named after their scheduled time so that no time runs twice. Pure. */
 final class ScheduledJobs {

@@ -19,10 +19,10 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.client.NodeSelectors;
-import kontiki.orchestrator.client.Tolerations;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
+import kontiki.orchestrator.objects.NodeSelectors;
+import kontiki.orchestrator.objects.Tolerations;
 import org.jspecify.annotations.Nullable;
 
 /** Builds DaemonSet pods, pins them to nodes, and decides which nodes should run one. Pure. */

@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
 import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -37,6 +36,7 @@ import kontiki.orchestrator.controllers.history.RevisionHistory;
 import kontiki.orchestrator.controllers.pod.OwnedPodHandler;
 import kontiki.orchestrator.controllers.pod.PodControl;
 import kontiki.orchestrator.controllers.pod.PodOwnership;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one pod of each DaemonSet on every eligible node. Level-triggered by DaemonSet key. */

@@ -19,10 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.orchestrator.client.IntOrPercent;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodCreationLimit;
+import kontiki.orchestrator.objects.IntOrPercent;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -27,6 +26,7 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.FailureEvents;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
 import kontiki.orchestrator.controllers.pod.PodControl;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** Rolls out Deployments one step at a time. Level-triggered by Deployment key. */

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.orchestrator.client.IntOrPercent;
+import kontiki.orchestrator.objects.IntOrPercent;
 
 /**
  * Computes the next size of each ReplicaSet of a Deployment, by the rules of the Kubernetes

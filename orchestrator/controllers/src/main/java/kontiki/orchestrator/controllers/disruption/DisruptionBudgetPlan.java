@@ -14,9 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.orchestrator.client.IntOrPercent;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.IntOrPercent;
 import org.jspecify.annotations.Nullable;
 
 /**

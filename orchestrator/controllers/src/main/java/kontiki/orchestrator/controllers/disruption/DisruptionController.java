@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
@@ -23,6 +22,7 @@ import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**

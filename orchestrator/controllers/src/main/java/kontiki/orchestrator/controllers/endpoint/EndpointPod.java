@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**

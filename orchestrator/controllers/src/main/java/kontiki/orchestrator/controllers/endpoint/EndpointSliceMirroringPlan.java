@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Computes the EndpointSlices that mirror a user-managed Endpoints object. Pure. */
 final class EndpointSliceMirroringPlan {

@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**

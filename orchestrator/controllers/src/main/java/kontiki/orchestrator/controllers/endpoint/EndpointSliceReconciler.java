@@ -3,7 +3,6 @@ package kontiki.orchestrator.controllers.endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.List;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
@@ -11,6 +10,7 @@ import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Manages the EndpointSlices of one controller, identified by label. Finds a Service's slices,

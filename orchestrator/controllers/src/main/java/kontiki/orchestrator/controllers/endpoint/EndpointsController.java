@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
@@ -21,6 +20,7 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.FailureEvents;
 import kontiki.orchestrator.controllers.OptionalFields;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the Endpoints of each Service with a selector. Level-triggered by Service key. */

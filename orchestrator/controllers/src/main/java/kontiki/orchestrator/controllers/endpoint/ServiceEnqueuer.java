@@ -4,12 +4,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import java.util.Map;
 import java.util.Objects;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Enqueues a Service when a change to it, or to a pod it selects, may affect its endpoints. */
 final class ServiceEnqueuer {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * The expected share of traffic from each zone, proportional to the allocatable CPU of its ready

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.PodControl;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** Manages the ControllerRevisions of workloads, which {@code kubectl rollout history} shows. */

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Holds back a Job that a previous leader managed until the cached Job and pods match the API

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.ComposeMetadata;
 
 /**
  * The next actions for one Job, in order: update the status, remove pod finalizers, delete pods,

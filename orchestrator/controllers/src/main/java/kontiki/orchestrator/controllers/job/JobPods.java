@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** Builds Job pods and reads their annotations. Pure. */

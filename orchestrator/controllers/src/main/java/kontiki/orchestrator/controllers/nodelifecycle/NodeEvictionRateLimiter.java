@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Rate-limits evictions from unhealthy nodes, one node at a time per zone. Evictions slow down if

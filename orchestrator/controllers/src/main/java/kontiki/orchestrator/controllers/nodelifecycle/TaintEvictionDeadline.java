@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.objects.Tolerations;
 
 /** Computes when a node's NoExecute taints evict a pod. Pure. */
 final class TaintEvictionDeadline {

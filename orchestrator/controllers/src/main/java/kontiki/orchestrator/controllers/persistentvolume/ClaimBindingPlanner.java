@@ -7,8 +7,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /**
  * Decides how to bind a PVC, with Kubernetes' order and messages: the PV that it names, a PV

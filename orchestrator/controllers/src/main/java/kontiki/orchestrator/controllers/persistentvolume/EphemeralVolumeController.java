@@ -16,11 +16,11 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.FailureEvents;
+import kontiki.orchestrator.objects.volume.Claims;
 import org.jspecify.annotations.Nullable;
 
 /**

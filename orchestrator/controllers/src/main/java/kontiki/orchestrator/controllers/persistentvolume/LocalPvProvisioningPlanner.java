@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.DataSource;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.DataSource;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /**
  * Decides which node-local PV to provision for a PVC, or why none can be. Pure.

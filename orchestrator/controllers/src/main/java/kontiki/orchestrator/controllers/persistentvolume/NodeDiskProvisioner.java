@@ -25,12 +25,12 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +105,7 @@ public final class NodeDiskProvisioner extends Controller {
                 .forEach(volume -> volumeQueue.add(Store.key(volume)))));
     cluster.pods.handler(
         ResourceHandler.each(pod ->
-            Indexes.claims(pod).stream()
+            Claims.keysOf(pod).stream()
                 .flatMap(claim -> volumeStore.byIndex(Indexes.CLAIM, claim).stream())
                 .filter(this::isNewlyUsed)
                 .forEach(volume -> volumeQueue.add(Store.key(volume)))));

@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /** The next action for a node-local PV. Pure. */
 enum NodeDiskStep {

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /**
  * Binds a PVC and a PV: first sets the PV's {@code claimRef}, then the PVC's {@code volumeName}.

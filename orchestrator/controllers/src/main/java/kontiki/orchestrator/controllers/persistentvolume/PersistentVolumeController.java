@@ -17,13 +17,13 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.PendingEvent;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ public final class PersistentVolumeController extends Controller {
         ResourceHandler.onChange(
             (_, _) -> false,
             pod ->
-                Indexes.claims(pod).stream()
+                Claims.keysOf(pod).stream()
                     .flatMap(key -> claimStore.get(key).stream())
                     .filter(claim -> !Claims.isBound(claim))
                     .forEach(this::enqueue)));

@@ -10,10 +10,10 @@ import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -18,10 +18,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /**
  * Records on a node-local PV which PVC and namespace own it. This must happen while the PVC exists:

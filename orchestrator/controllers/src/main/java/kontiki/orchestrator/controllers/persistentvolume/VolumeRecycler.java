@@ -13,8 +13,8 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.RecycleResult;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.RecycleResult;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /**
  * Asks kubelets to scrub a released PV with the Recycle reclaim policy. A hostPath volume may have

@@ -5,13 +5,13 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Optional;
 import java.util.function.Function;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**

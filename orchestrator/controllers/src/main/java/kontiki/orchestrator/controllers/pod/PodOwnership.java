@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** The pods that a controller owns, those to adopt and those to release. Pure. */

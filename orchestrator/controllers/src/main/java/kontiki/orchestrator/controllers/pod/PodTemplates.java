@@ -10,8 +10,8 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.List;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Builds pods from templates for the workload controllers. */
 public final class PodTemplates {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Computes a ReplicaSet's status from its pods. Pure. */
 final class ReplicaSetStatusCalculator {

@@ -26,12 +26,12 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.device.DeviceTaintRules;
-import kontiki.orchestrator.client.device.ResourceClaims;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
+import kontiki.orchestrator.objects.device.DeviceTaintRules;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import org.jspecify.annotations.Nullable;
 
 /**

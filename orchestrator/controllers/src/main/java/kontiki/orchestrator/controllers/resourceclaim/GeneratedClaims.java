@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.UUID;
 import kontiki.orchestrator.client.Owners;
-import kontiki.orchestrator.client.device.ResourceClaims;
 import kontiki.orchestrator.controllers.OptionalFields;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 
 /** Builds the ResourceClaims that pods get from templates. Pure. */
 final class GeneratedClaims {

@@ -26,13 +26,13 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.device.ResourceClaimWriter;
-import kontiki.orchestrator.client.device.ResourceClaims;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.FailureEvents;
+import kontiki.orchestrator.objects.device.ResourceClaimWriter;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import org.jspecify.annotations.Nullable;
 
 /**

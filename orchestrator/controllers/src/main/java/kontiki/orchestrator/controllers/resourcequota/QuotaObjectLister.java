@@ -5,11 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.quota.QuotaUsage;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Discovery;
 import kontiki.orchestrator.client.ResourceRef;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +54,8 @@ final class QuotaObjectLister {
     int limit = countOnly ? 1 : PAGE_SIZE;
     String token = "";
     do {
-      String more = token.isEmpty() ? "" : "&continue=" + token;
-      JsonObject response = get(path + "?limit=" + limit + more);
+      String more = token.isEmpty() ? "" : "&continue=" + ApiRequest.escape(token);
+      JsonObject response = client.unstructured().get(path + "?limit=" + limit + more);
       objects.addAll(response.objects("items"));
       Long remaining = response.integerAt("metadata", "remainingItemCount");
       if (countOnly && remaining != null) {
@@ -66,10 +65,6 @@ final class QuotaObjectLister {
       limit = PAGE_SIZE;
     } while (!token.isEmpty());
     return new ListResult(objects.size(), objects);
-  }
-
-  private JsonObject get(String path) {
-    return Json.parseObject(client.get(path), JsonLimits.TRUSTED);
   }
 
   private @Nullable ResourceRef find(String resource) {

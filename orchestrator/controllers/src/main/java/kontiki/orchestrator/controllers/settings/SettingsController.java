@@ -15,14 +15,14 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.ResourceRef;
-import kontiki.orchestrator.client.settings.KubeDnsConfig;
-import kontiki.orchestrator.client.settings.SettingChecker;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.OptionalFields;
+import kontiki.orchestrator.objects.LabelSelectors;
+import kontiki.orchestrator.objects.settings.KubeDnsConfig;
+import kontiki.orchestrator.objects.settings.SettingChecker;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import kontiki.orchestrator.client.IntOrPercent;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodCreationLimit;
+import kontiki.orchestrator.objects.IntOrPercent;
 
 /**
  * The next actions for one StatefulSet. Pure. Missing pods come first, then scale-down, then

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /** Builds a StatefulSet's pods and derives their identity from their ordinals. Pure. */
 final class StatefulSetPods {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
+import kontiki.orchestrator.objects.LabelSelectors;
 
 /**
  * Builds the PVCs of a StatefulSet's pods and computes their owners. The retention policy is

@@ -9,9 +9,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
+import kontiki.orchestrator.objects.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes a StatefulSet's status from its pods. Pure. */

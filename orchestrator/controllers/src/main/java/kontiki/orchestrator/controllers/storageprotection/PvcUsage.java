@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 
 /** Checks whether a pod uses a PVC. */
 final class PvcUsage {

@@ -21,6 +21,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
+import kontiki.orchestrator.objects.volume.Claims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
                 context.cluster().pods.store().byIndex(Indexes.CLAIM, Store.key(claim)),
                 context.clock().instant());
     protection.cluster.pods.handler(
-        ResourceHandler.each(pod -> Indexes.claims(pod).forEach(protection.queue::add)));
+        ResourceHandler.each(pod -> Claims.keysOf(pod).forEach(protection.queue::add)));
     return protection;
   }
 

@@ -16,8 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import kontiki.orchestrator.client.ComposeMetadata;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.junit.jupiter.api.Test;
 
 /** Tests the plan computed from one snapshot of a Job and its pods. */

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.junit.jupiter.api.Test;
 
 /** Tests clones whose PVC, or whose source's PVC, is deleted during the copy. */

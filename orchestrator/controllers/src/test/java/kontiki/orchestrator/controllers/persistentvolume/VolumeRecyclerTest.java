@@ -1,8 +1,8 @@
 package kontiki.orchestrator.controllers.persistentvolume;
 
-import static kontiki.orchestrator.client.volume.RecycleResult.EMPTIED;
-import static kontiki.orchestrator.client.volume.RecycleResult.FILES_LEFT;
-import static kontiki.orchestrator.client.volume.RecycleResult.UNUSED;
+import static kontiki.orchestrator.objects.volume.RecycleResult.EMPTIED;
+import static kontiki.orchestrator.objects.volume.RecycleResult.FILES_LEFT;
+import static kontiki.orchestrator.objects.volume.RecycleResult.UNUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;

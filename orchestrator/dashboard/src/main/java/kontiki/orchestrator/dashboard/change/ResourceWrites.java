@@ -11,6 +11,7 @@ import kontiki.orchestrator.cli.history.ObjectWrite;
 import kontiki.orchestrator.cli.history.PastObjectVersionReader;
 import kontiki.orchestrator.cli.history.WatchReplay;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.WatchEvent;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.cluster.Target;
 
@@ -103,16 +104,16 @@ final class ResourceWrites {
         cluster.api(),
         collection + "?allowWatchBookmarks=true&timeoutSeconds=" + seconds,
         watched,
-        (type, object) -> {
-          watched = PastObjectVersionReader.revision(object);
-          if (!type.equals("BOOKMARK")) {
-            record(type, object);
+        event -> {
+          watched = PastObjectVersionReader.revision(event.object());
+          if (event.type() != WatchEvent.Type.BOOKMARK) {
+            record(event.type(), event.object());
           }
         });
   }
 
-  private void record(String type, JsonObject object) {
-    boolean deleted = type.equals("DELETED");
+  private void record(WatchEvent.Type type, JsonObject object) {
+    boolean deleted = type == WatchEvent.Type.DELETED;
     Target target = target(object);
     String before = fingerprints.remove(target);
     if (isControlled(object)) {

@@ -14,6 +14,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.WatchEvent;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.server.Failure;
 import org.jspecify.annotations.Nullable;
@@ -240,16 +241,15 @@ public final class LiveTable<T> {
   }
 
   /** Returns false if the columns have changed, as they do with a CRD. */
-  private boolean apply(JsonObject event, Function<JsonObject, T> project) {
-    JsonObject table = event.ensureObject("object");
-    String type = event.string("type", "");
-    if (!type.equals("BOOKMARK")) {
+  private boolean apply(WatchEvent<JsonObject> event, Function<JsonObject, T> project) {
+    JsonObject table = event.object();
+    if (event.type() != WatchEvent.Type.BOOKMARK) {
       List<JsonObject> definitions = table.objects("columnDefinitions");
       if (!definitions.isEmpty() && !definitions.equals(columns)) {
         return false;
       }
       for (JsonObject row : table.objects("rows")) {
-        put(id(row), type.equals("DELETED") ? null : project.apply(row));
+        put(id(row), event.type() == WatchEvent.Type.DELETED ? null : project.apply(row));
       }
     }
     resourceVersion = table.ensureObject("metadata").string("resourceVersion", resourceVersion);

@@ -1,18 +1,12 @@
 package kontiki.orchestrator.dashboard.list;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
-import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Watch;
+import kontiki.orchestrator.client.WatchEvent;
 
 /** Sends the list and watch requests for one Table. Immutable. */
 final class TableSource {
@@ -30,23 +24,16 @@ final class TableSource {
     this.path =
         resource.path(key.namespace())
             + ("?includeObject=" + (wholeObjects ? "Object" : "Metadata"))
-            + ("&labelSelector=" + CtlApiConnection.urlEncode(key.labels()));
+            + ("&labelSelector=" + ApiRequest.escape(key.labels()));
   }
 
   /** The token is empty for the first page. */
   JsonObject page(int limit, String token) {
-    return read(
-        "&limit=" + limit + "&continue=" + CtlApiConnection.urlEncode(token),
-        body -> {
-          byte[] bytes = body.readNBytes(MAX_PAGE_BYTES);
-          if (bytes.length == MAX_PAGE_BYTES) {
-            throw new ApiException(
-                413,
-                "TooLarge",
-                "the objects are too large to list: choose a namespace or a label selector");
-          }
-          return Json.parseObject(bytes, JsonLimits.TRUSTED);
-        });
+    String query = "&limit=" + limit + "&continue=" + ApiRequest.escape(token);
+    return api.client()
+        .withMaxResponseBytes(MAX_PAGE_BYTES)
+        .unstructured()
+        .send(ApiRequest.get(path + query).withHeader("Accept", TABLE));
   }
 
   /**
@@ -54,40 +41,17 @@ final class TableSource {
    *
    * @return whether the watch timed out
    */
-  boolean watch(String resourceVersion, Predicate<JsonObject> consumer) {
-    return read(
-        "&watch=true&allowWatchBookmarks=true&timeoutSeconds="
-            + WATCH_SECONDS
-            + ("&resourceVersion=" + CtlApiConnection.urlEncode(resourceVersion)),
-        body -> {
-          var lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
-          for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            JsonObject event = CtlApiConnection.parseWatchEvent(line);
-            if ("ERROR".equals(event.string("type"))) {
-              JsonObject status = event.ensureObject("object");
-              throw new ApiException(
-                  (int) status.integer("code", 500),
-                  status.string("reason", ""),
-                  status.string("message", ""));
-            }
-            if (!consumer.test(event)) {
-              return false;
-            }
-          }
-          return true;
-        });
-  }
-
-  private interface BodyReader<R> {
-    R read(InputStream body) throws IOException;
-  }
-
-  private <R> R read(String query, BodyReader<R> reader) {
-    try (ApiTransport.Answer response = api.stream(path + query, TABLE)) {
-      return reader.read(response.body());
-    } catch (IOException e) {
-      throw new ApiException(
-          0, ApiException.UNREACHABLE, "lost the connection to the API server: " + e);
+  boolean watch(String resourceVersion, Predicate<WatchEvent<JsonObject>> consumer) {
+    String query =
+        "&watch=true&allowWatchBookmarks=true&timeoutSeconds=%d&resourceVersion=%s"
+            .formatted(WATCH_SECONDS, ApiRequest.escape(resourceVersion));
+    try (Watch<JsonObject> watch = api.watch(path + query, TABLE)) {
+      for (WatchEvent<JsonObject> event = watch.next(); event != null; event = watch.next()) {
+        if (!consumer.test(event)) {
+          return false;
+        }
+      }
+      return true;
     }
   }
 }

@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.cli.OwnershipTree;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.cli.problems.BoundedRequests;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.cluster.ServedResources;
 import kontiki.orchestrator.dashboard.cluster.Target;
@@ -116,7 +116,7 @@ public final class ObjectGraphReader {
         new Query(
             List.of(ResourceDiscovery.PODS),
             namespace,
-            "&" + parameter + "=" + CtlApiConnection.urlEncode(selector));
+            "&" + parameter + "=" + ApiRequest.escape(selector));
     return main.get(query, () -> list(query));
   }
 

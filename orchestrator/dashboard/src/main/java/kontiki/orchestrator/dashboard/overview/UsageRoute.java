@@ -7,11 +7,11 @@ import java.util.List;
 import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.cli.timeline.UsagePoint;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.cluster.ExpiringCache;
 import kontiki.orchestrator.dashboard.cluster.Target;
@@ -60,7 +60,7 @@ public final class UsageRoute {
             ? metrics.path(target.namespace(), target.name()) + "?history=true"
             : metrics.path(target.namespace())
                 + "?history=true&labelSelector="
-                + CtlApiConnection.urlEncode(object.selector());
+                + ApiRequest.escape(object.selector());
     // metrics-server ignores the parameter, and responds with NotFound until a pod has been
     // measured.
     JsonObject response = cluster.api().find(path).orElseGet(JsonObject::new);

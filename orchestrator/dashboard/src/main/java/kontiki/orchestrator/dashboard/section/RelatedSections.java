@@ -13,7 +13,6 @@ import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ReferencedObject;
@@ -21,6 +20,7 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.cli.timeline.WorkloadName;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.cluster.Health;
 import kontiki.orchestrator.dashboard.cluster.ServedResources;
@@ -84,7 +84,7 @@ public final class RelatedSections {
   }
 
   private static String labels(String selector) {
-    return "labelSelector=" + CtlApiConnection.urlEncode(selector);
+    return "labelSelector=" + ApiRequest.escape(selector);
   }
 
   private boolean owns(JsonObject other) {
@@ -232,7 +232,7 @@ public final class RelatedSections {
             pods,
             "pods",
             "",
-            "includeObject=Object&fieldSelector=" + CtlApiConnection.urlEncode(selector),
+            "includeObject=Object&fieldSelector=" + ApiRequest.escape(selector),
             row -> {
               CtlFetchedObject pod = row.object();
               requests.add(PodAmounts.requests(pod.object("spec")).with("pods", Quantity.of(1)));

@@ -14,7 +14,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
-import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.PatchType;
 import org.slf4j.Logger;
@@ -56,8 +56,7 @@ public final class ClusterClient implements AutoCloseable {
 
   /** Like {@link #list}, but downloads only changed objects. The caller must not modify them. */
   public List<JsonObject> poll(ApiKind kind, String namespace, String selector) {
-    String path =
-        kind.resource().path(namespace) + "?labelSelector=" + CtlApiConnection.urlEncode(selector);
+    String path = kind.resource().path(namespace) + "?labelSelector=" + ApiRequest.escape(selector);
     Map<String, JsonObject> previous = polled.getOrDefault(path, Map.of());
     Map<String, JsonObject> current = new LinkedHashMap<>();
     for (JsonObject item : connection.get(path, METADATA_LIST).objects("items")) {
@@ -127,17 +126,11 @@ public final class ClusterClient implements AutoCloseable {
   }
 
   private void delete(String path, JsonObject preconditions) {
-    try {
-      connection.send(
-          "DELETE",
-          path,
-          CtlApiConnection.JSON,
-          JsonObject.of("propagationPolicy", "Background", "preconditions", preconditions));
-    } catch (ApiException e) {
-      if (!e.isNotFound()) {
-        throw e;
-      }
-    }
+    connection
+        .client()
+        .unstructured()
+        .delete(
+            path, JsonObject.of("propagationPolicy", "Background", "preconditions", preconditions));
   }
 
   private static String path(ApiKind kind, JsonObject object) {

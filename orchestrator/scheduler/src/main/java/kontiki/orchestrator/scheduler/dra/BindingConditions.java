@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 
 /** Evaluates the conditions that a driver must report before a pod is bound. Pure. */
 final class BindingConditions {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import org.jspecify.annotations.Nullable;
 
 /**

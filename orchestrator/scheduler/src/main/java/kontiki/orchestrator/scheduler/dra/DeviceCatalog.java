@@ -23,8 +23,8 @@ import kontiki.orchestrator.api.cel.DeviceSelectors;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.Variables;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.device.DeviceTaintRules;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.DeviceTaintRules;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import org.jspecify.annotations.Nullable;
 
 /** Indexes the resource pools by node, and caches compiled selectors. Not thread-safe. */

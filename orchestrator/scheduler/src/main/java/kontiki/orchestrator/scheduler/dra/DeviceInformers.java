@@ -15,8 +15,8 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.device.DeviceTaintRules;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.DeviceTaintRules;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 

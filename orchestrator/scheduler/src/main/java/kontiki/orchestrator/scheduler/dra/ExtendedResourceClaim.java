@@ -24,7 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.objects.device.ResourceClaims;
 
 /**
  * The claim that the scheduler creates for a pod's extended resources, and which container gets

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import kontiki.orchestrator.api.cel.DeviceSelectors;
 import kontiki.orchestrator.api.cel.Variables;
 import kontiki.orchestrator.api.value.Quantity;
-import kontiki.orchestrator.client.NodeSelectors;
+import kontiki.orchestrator.objects.NodeSelectors;
 import org.jspecify.annotations.Nullable;
 
 /** A device of a ResourceSlice, with its quantities parsed. Not thread-safe. */

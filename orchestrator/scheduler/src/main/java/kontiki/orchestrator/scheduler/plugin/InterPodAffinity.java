@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.objects.LabelSelectors;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;

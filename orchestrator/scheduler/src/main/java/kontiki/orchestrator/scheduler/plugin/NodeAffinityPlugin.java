@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.orchestrator.client.NodeSelectors;
+import kontiki.orchestrator.objects.NodeSelectors;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;

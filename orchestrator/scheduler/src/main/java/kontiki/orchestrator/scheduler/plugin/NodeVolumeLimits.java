@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.VolumeAttachments;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.VolumeAttachments;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 

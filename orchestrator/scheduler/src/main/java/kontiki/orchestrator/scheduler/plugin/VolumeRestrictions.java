@@ -3,7 +3,7 @@ package kontiki.orchestrator.scheduler.plugin;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;

@@ -14,8 +14,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.LeaderElector;
+import kontiki.orchestrator.component.ElectedProcess;
 
 /**
  * A parsed {@code KubeSchedulerConfiguration} (kubescheduler.config.k8s.io). Unsupported fields are

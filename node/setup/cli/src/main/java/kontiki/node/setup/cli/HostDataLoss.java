@@ -33,7 +33,7 @@ import kontiki.node.setup.spec.LocalNode;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /**
  * Lists what deleting a cluster's files on this host would destroy. The list comes from the disk,

@@ -9,8 +9,8 @@ import java.util.Optional;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ComponentArguments;
 import kontiki.node.setup.spec.ProcessMode;
-import kontiki.orchestrator.client.LeaderElectionFlags;
 import kontiki.orchestrator.client.LeaderElector;
+import kontiki.orchestrator.component.LeaderElectionFlags;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

@@ -7,7 +7,7 @@ import java.util.Locale;
 import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonArray;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /** Reports the writable volumes that have no copy in a backup. */
 public record BackupChecks(SnapshotIndex index, Findings found) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.PodFacts;
+import kontiki.orchestrator.objects.PodFacts;
 
 /** Compares the target ports of a Service with the sockets that its ready pods listen on. */
 record ListenerChecks(SnapshotIndex index, Findings found, InvolvedObjects involved) {

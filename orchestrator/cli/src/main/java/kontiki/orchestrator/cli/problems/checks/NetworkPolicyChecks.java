@@ -1,8 +1,8 @@
 package kontiki.orchestrator.cli.problems.checks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static kontiki.orchestrator.client.network.PolicyDirection.EGRESS;
-import static kontiki.orchestrator.client.network.PolicyDirection.INGRESS;
+import static kontiki.orchestrator.objects.network.PolicyDirection.EGRESS;
+import static kontiki.orchestrator.objects.network.PolicyDirection.INGRESS;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.util.Comparator;
@@ -18,15 +18,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.network.NetworkPolicyRule.Peers;
-import kontiki.orchestrator.client.network.PolicyDirection;
-import kontiki.orchestrator.client.network.PolicyEvaluator;
-import kontiki.orchestrator.client.network.PolicyEvaluator.Match;
-import kontiki.orchestrator.client.network.PolicyEvaluator.Target;
-import kontiki.orchestrator.client.network.PolicyPeerIndex;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.orchestrator.client.settings.SettingChecker;
+import kontiki.orchestrator.objects.network.NetworkPolicyRule.Peers;
+import kontiki.orchestrator.objects.network.PolicyDirection;
+import kontiki.orchestrator.objects.network.PolicyEvaluator;
+import kontiki.orchestrator.objects.network.PolicyEvaluator.Match;
+import kontiki.orchestrator.objects.network.PolicyEvaluator.Target;
+import kontiki.orchestrator.objects.network.PolicyPeerIndex;
+import kontiki.orchestrator.objects.network.PolicyPod;
+import kontiki.orchestrator.objects.network.Protocol;
+import kontiki.orchestrator.objects.settings.SettingChecker;
 
 /**
  * Finds NetworkPolicies that select nothing, or that block a connection which the objects show to

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.PodFacts;
+import kontiki.orchestrator.objects.PodFacts;
 
 /**
  * The facts that nodes have reported, for the checks. One pod stands for all replicas of its owner

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.orchestrator.client.ComposeMetadata;
+import kontiki.orchestrator.objects.ComposeMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** Explains a pod that is not ready, although none of its containers is known to be broken. */

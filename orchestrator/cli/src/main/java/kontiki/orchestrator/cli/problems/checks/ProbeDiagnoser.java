@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.Quantity;
-import kontiki.orchestrator.client.PodFacts;
+import kontiki.orchestrator.objects.PodFacts;
 
 /** Compares the error of a probe with the container's spec. */
 record ProbeDiagnoser(PodObservations observed, ContainerView container, String type) {

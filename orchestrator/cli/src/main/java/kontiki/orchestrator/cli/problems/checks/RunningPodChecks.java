@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.orchestrator.client.PodFacts;
+import kontiki.orchestrator.objects.PodFacts;
 
 /**
  * Reports what is wrong with pods that are ready, from the facts of their nodes. What may be

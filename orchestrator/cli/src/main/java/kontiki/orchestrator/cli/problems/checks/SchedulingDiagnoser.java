@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.selector.LabelSelector;
-import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.objects.Tolerations;
 
 /** Explains why no node fits a pod, by the nodes that come closest. Not thread-safe. */
 final class SchedulingDiagnoser {

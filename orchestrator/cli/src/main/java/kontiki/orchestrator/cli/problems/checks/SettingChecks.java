@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.settings.KubeDnsConfig;
-import kontiki.orchestrator.client.settings.SettingChecker;
+import kontiki.orchestrator.objects.settings.KubeDnsConfig;
+import kontiki.orchestrator.objects.settings.SettingChecker;
 
 /**
  * Reports the settings that Kontiki's components cannot use. It checks the objects themselves, so

@@ -19,8 +19,8 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.PodEvictor;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMatch;
 
 /** Moves the pods off nodes of {@code up} before they are removed. Not thread-safe. */
 final class NodeDrainer implements PodEvictor.Listener {

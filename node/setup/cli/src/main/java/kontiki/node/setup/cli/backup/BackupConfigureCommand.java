@@ -25,7 +25,7 @@ import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.DurationFlag;
+import kontiki.orchestrator.component.DurationFlag;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -23,7 +23,7 @@ import kontiki.node.setup.maintenance.backup.restore.VolumeOptions.Choice;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

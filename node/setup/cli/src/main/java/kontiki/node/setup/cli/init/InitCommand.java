@@ -37,7 +37,7 @@ import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.DurationFlag;
+import kontiki.orchestrator.component.DurationFlag;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import org.jspecify.annotations.Nullable;

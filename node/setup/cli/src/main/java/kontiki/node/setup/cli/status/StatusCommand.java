@@ -232,7 +232,7 @@ public final class StatusCommand extends HostCommand {
       return BackupProblem.of(BackupStatus.readCached(api), Instant.now()).stream()
           .map(BackupProblem::cause)
           .toList();
-    } catch (IOException | ApiException | PkiException failure) {
+    } catch (ApiException | PkiException failure) {
       return List.of("the state of backups is unknown: " + failure.getMessage());
     }
   }

@@ -1,17 +1,21 @@
 package kontiki.node.setup.maintenance.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.LeaseLock;
 
 /**
  * A Lease that keeps two control planes from writing to the destination at once. The caller holds
@@ -31,17 +35,15 @@ public final class BackupLease implements AutoCloseable {
   /** A write conflicts if the other thread of this process renews the Lease at the same time. */
   private static final int ATTEMPTS = 5;
 
-  private final ClusterApi api;
+  private final LeaseLock lock;
   private final String host;
-  private final InstantSource clock;
   private final Consumer<String> progress;
   private final ScheduledExecutorService renewals =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
 
   private BackupLease(ClusterApi api, String host, InstantSource clock, Consumer<String> progress) {
-    this.api = api;
+    this.lock = new LeaseLock(new Leases(api), NAME, DURATION, clock);
     this.host = host;
-    this.clock = clock;
     this.progress = progress;
   }
 
@@ -58,19 +60,22 @@ public final class BackupLease implements AutoCloseable {
   public static BackupLease acquireWithoutRenewals(
       ClusterApi api, String host, InstantSource clock, Consumer<String> progress)
       throws BackupRunningException {
-    api.apply(LEASES, SystemObjects.object("coordination.k8s.io/v1", "Lease", NAME));
-    JsonObject found = api.get(LEASES + "/" + NAME);
-    String holder = holderOf(found);
-    Instant renewed = HumanDuration.parse(found.stringAt("spec", "renewTime"));
-    // A time far in the future was written before the clock was set back.
-    if (!holder.isEmpty()
-        && !holder.equals(host)
-        && renewed != null
-        && Duration.between(renewed, clock.instant()).abs().compareTo(DURATION) < 0) {
-      throw new BackupRunningException(holder);
-    }
     BackupLease lease = new BackupLease(api, host, clock, progress);
-    if (!lease.write(found, host)) {
+    LeaseLock.State found = lease.lock.read();
+    // A command cannot wait to see whether the Lease is renewed, so it compares the clocks. A time
+    // far in the future was written before the clock was set back.
+    boolean isRecent =
+        found
+            .spec()
+            .map(LeaseSpec::getRenewTime)
+            .filter(renewed ->
+                Duration.between(renewed.toInstant(), clock.instant()).abs().compareTo(DURATION)
+                    < 0)
+            .isPresent();
+    if (!found.holder().isEmpty() && !found.holder().equals(host) && isRecent) {
+      throw new BackupRunningException(found.holder());
+    }
+    if (!lease.hold(found)) {
       throw new BackupRunningException("another control plane");
     }
     return lease;
@@ -78,7 +83,7 @@ public final class BackupLease implements AutoCloseable {
 
   /** Renews the Lease. Throws unless this host has held it without a break. */
   public void confirm() throws IOException {
-    if (!writeIfHeld(host)) {
+    if (!renewIfHeld()) {
       throw new IOException(
           "the Lease kube-system/%s was lost, so another control plane may have changed the backups meanwhile: check that %s reaches the API server and that the clocks agree, and try again"
               .formatted(NAME, host));
@@ -87,46 +92,71 @@ public final class BackupLease implements AutoCloseable {
 
   /** Renews the Lease, unless it is lost. */
   public void renew() {
-    tryWrite(host);
-  }
-
-  /** A Lease that is not renewed or released expires, so an error is only a warning. */
-  private void tryWrite(String newHolder) {
     try {
-      var _ = writeIfHeld(newHolder);
+      var _ = renewIfHeld();
     } catch (ApiException | IOException failed) {
-      progress.accept("warning: cannot update the backup's Lease: " + failed.getMessage());
+      warn(failed);
     }
   }
 
+  /** A Lease that is not renewed or released expires, so an error is only a warning. */
+  private void warn(Exception failed) {
+    progress.accept("warning: cannot update the backup's Lease: " + failed.getMessage());
+  }
+
   /** Returns false if the Lease is lost. */
-  private boolean writeIfHeld(String newHolder) throws IOException {
+  private boolean renewIfHeld() throws IOException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      JsonObject found = api.find(LEASES, NAME).orElseGet(JsonObject::new);
-      if (!holderOf(found).equals(host)) {
+      LeaseLock.State found = lock.read();
+      if (!found.holder().equals(host)) {
         return false;
       }
-      if (write(found, newHolder)) {
+      if (hold(found)) {
         return true;
       }
     }
     throw new IOException("another client keeps changing the Lease kube-system/" + NAME);
   }
 
-  private static String holderOf(JsonObject lease) {
-    return lease.stringOrEmpty("spec", "holderIdentity");
-  }
-
   /** Returns false if the Lease has changed since it was read. */
-  private boolean write(JsonObject found, String newHolder) {
-    JsonObject spec =
-        JsonObject.of("holderIdentity", newHolder, "renewTime", Timestamps.micros(clock.instant()));
-    return SystemObjects.mergeIfUnchanged(api, LEASES, found, JsonObject.of("spec", spec));
+  private boolean hold(LeaseLock.State found) {
+    try {
+      lock.hold(found, host);
+      return true;
+    } catch (ApiException e) {
+      if (e.isConflict() || e.isAlreadyExists() || e.isNotFound()) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   @Override
   public void close() {
     renewals.close();
-    tryWrite("");
+    try {
+      lock.release(host);
+    } catch (ApiException failed) {
+      warn(failed);
+    }
+  }
+
+  private record Leases(ClusterApi api) implements LeaseLock.Storage {
+    @Override
+    public Optional<Lease> find(String name) {
+      return api.find(LEASES, name)
+          .map(found -> Json.read(found.toString().getBytes(UTF_8), Lease.class));
+    }
+
+    @Override
+    public Lease save(Lease lease) {
+      JsonObject object = kontiki.orchestrator.api.tree.Json.parseObject(Json.write(lease));
+      if (lease.getMetadata().getResourceVersion() == null) {
+        api.create(LEASES, object);
+      } else {
+        api.merge(LEASES + "/" + NAME, object);
+      }
+      return lease; // Its resource version is out of date, but each write here reads first.
+    }
   }
 }

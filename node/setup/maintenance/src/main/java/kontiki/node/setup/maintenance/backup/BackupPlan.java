@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /**
  * Decides which volumes a backup copies. Pure.

@@ -1,6 +1,5 @@
 package kontiki.node.setup.maintenance.backup;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,7 +12,6 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
-import kontiki.orchestrator.client.ApiTransport;
 
 /**
  * The ConfigMap with the results of backups, from which {@code status}, {@code ctl problems} and
@@ -61,16 +59,11 @@ public record BackupStatus(ClusterApi api) {
   }
 
   /** Reads the data from the API server's cache, which needs no quorum, and does not retry. */
-  public static JsonObject readCached(ApiClient api) throws IOException {
+  public static JsonObject readCached(ApiClient api) {
     String path = COLLECTION + "?resourceVersion=0&fieldSelector=metadata.name%3D" + NAME;
-    try (ApiTransport.Answer response = api.raw(ApiRequest.get(path).withTimeout(READ_TIMEOUT))) {
-      byte[] body = response.body().readAllBytes();
-      if (response.status() != 200) {
-        throw ApiClient.exceptionFor(response.status(), body);
-      }
-      List<JsonObject> found = Json.parseObject(body).objects("items");
-      return found.isEmpty() ? new JsonObject() : found.getFirst().objectOrEmpty("data");
-    }
+    byte[] list = api.sendOnce(ApiRequest.get(path).withTimeout(READ_TIMEOUT));
+    List<JsonObject> found = Json.parseObject(list).objects("items");
+    return found.isEmpty() ? new JsonObject() : found.getFirst().objectOrEmpty("data");
   }
 
   /** Records the result of a full backup, which has succeeded if it has no error. */

@@ -1,12 +1,8 @@
 package kontiki.node.setup.maintenance.backup;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -22,31 +18,29 @@ public record HttpClusterApi(ApiClient client) implements ClusterApi {
   public List<JsonObject> list(
       String collection, String fieldSelector, Predicate<JsonObject> isWanted) {
     List<JsonObject> wanted = new ArrayList<>();
-    String token = "";
-    do {
-      JsonObject page =
-          get(
-              "%s?limit=%d&fieldSelector=%s&continue=%s"
-                  .formatted(collection, Resource.CHUNK, encode(fieldSelector), encode(token)));
-      page.objects("items").stream().filter(isWanted).forEach(wanted::add);
-      token = page.stringOrEmpty("metadata", "continue");
-    } while (!token.isEmpty());
+    String path =
+        "%s?limit=%d&fieldSelector=%s"
+            .formatted(collection, Resource.CHUNK, ApiRequest.escape(fieldSelector));
+    client
+        .unstructured()
+        .readPages(
+            ApiRequest.get(path),
+            "",
+            page -> {
+              page.objects("items").stream().filter(isWanted).forEach(wanted::add);
+              return true;
+            });
     return wanted;
-  }
-
-  /** Encodes a name or a parameter for a URL. */
-  public static String encode(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   @Override
   public JsonObject get(String path) {
-    return Json.parseObject(client.get(path), JsonLimits.TRUSTED);
+    return client.unstructured().get(path);
   }
 
   @Override
   public JsonObject create(String collection, JsonObject object) {
-    return Json.parseObject(send("POST", collection, JSON, object), JsonLimits.TRUSTED);
+    return send("POST", collection, JSON, object);
   }
 
   @Override
@@ -70,15 +64,15 @@ public record HttpClusterApi(ApiClient client) implements ClusterApi {
   @Override
   public void delete(String path, String uid) {
     try {
-      send("DELETE", path, JSON, JsonObject.of("preconditions", JsonObject.of("uid", uid)));
+      client.unstructured().delete(path, JsonObject.of("preconditions", JsonObject.of("uid", uid)));
     } catch (ApiException refused) {
-      if (!refused.isNotFound() && !refused.isConflict()) {
+      if (!refused.isConflict()) {
         throw refused;
       }
     }
   }
 
-  private byte[] send(String method, String path, String contentType, JsonObject body) {
-    return client.send(ApiRequest.of(method, path, contentType, Json.write(body)));
+  private JsonObject send(String method, String path, String contentType, JsonObject body) {
+    return client.unstructured().send(method, path, contentType, body);
   }
 }

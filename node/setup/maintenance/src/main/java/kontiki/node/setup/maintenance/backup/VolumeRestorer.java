@@ -17,9 +17,9 @@ import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeDisk.Free;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk.Free;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -25,7 +25,7 @@ import kontiki.node.setup.maintenance.backup.NodeTask.VolumeGroup;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /**
  * Saves a node's volumes, one namespace after the other, each within its budget. The pods are read

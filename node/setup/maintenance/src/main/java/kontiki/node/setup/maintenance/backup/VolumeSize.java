@@ -3,7 +3,7 @@ package kontiki.node.setup.maintenance.backup;
 import java.util.Optional;
 import kontiki.base.text.Units;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
-import kontiki.orchestrator.client.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
 
 /**
  * What restored volumes need on a disk. Pure.

@@ -20,8 +20,8 @@ import kontiki.node.setup.maintenance.backup.restore.VolumeOptions.Choice;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
 
 /**
  * Restores one PVC into its namespace, under its own name or another. If it exists, its data is

@@ -15,9 +15,9 @@ import kontiki.node.setup.maintenance.backup.VolumeSize;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.Claims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /** Creates the PVs of restored PVCs, and fills their directories. Stateless. */
 record ClaimVolumes(BackupContext context) {

@@ -25,7 +25,7 @@ import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
 import kontiki.node.setup.maintenance.backup.VolumeRestorer;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /**
  * Gives a host the volumes, settings and images that it lacks. It replaces none that exists, and

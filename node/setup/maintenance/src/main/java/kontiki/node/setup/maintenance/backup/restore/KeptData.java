@@ -3,9 +3,9 @@ package kontiki.node.setup.maintenance.backup.restore;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
-import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /**
  * Data of a deleted PVC that a node still has: a deleted volume, or a PV with the reclaim policy
@@ -52,7 +52,7 @@ record KeptData(String claim, String volume, String node, JsonObject item, JsonO
         .put(
             "%s/%s/proxy/disks/%s/restore/%s"
                 .formatted(
-                    ClusterApi.NODES, node, BackupPlan.handleOf(pv), HttpClusterApi.encode(volume)),
+                    ClusterApi.NODES, node, BackupPlan.handleOf(pv), ApiRequest.escape(volume)),
             VolumeOwner.of(item).toJson());
     context
         .progress()

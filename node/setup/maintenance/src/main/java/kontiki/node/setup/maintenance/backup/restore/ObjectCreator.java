@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
-import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.tree.Json;
@@ -23,6 +22,7 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.RestoredObjects;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
 
 /**
  * Writes saved objects into a namespace of a running cluster, and collects the failures. Each
@@ -272,7 +272,7 @@ final class ObjectCreator {
                         base,
                         resource.bool("namespaced") ? "/namespaces/" + namespace : "",
                         resource.get("name"),
-                        HttpClusterApi.encode(owner.string("name", "")))))
+                        ApiRequest.escape(owner.string("name", "")))))
         .filter(found -> found.at("metadata", "deletionTimestamp") == null)
         .map(found -> found.stringOrEmpty("metadata", "uid"));
   }
@@ -303,6 +303,6 @@ final class ObjectCreator {
   }
 
   String path(Stored stored) {
-    return collection(stored) + "/" + HttpClusterApi.encode(stored.name());
+    return collection(stored) + "/" + ApiRequest.escape(stored.name());
   }
 }

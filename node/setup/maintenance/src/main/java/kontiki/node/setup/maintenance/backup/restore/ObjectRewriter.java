@@ -8,7 +8,7 @@ import kontiki.node.setup.maintenance.backup.VolumeReport;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,7 +17,7 @@ import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
 import kontiki.node.setup.maintenance.backup.VolumeSize;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
 
 /**
  * Chooses the node of each restored volume, and checks before any change that {@code --to-node} can

@@ -18,9 +18,9 @@ import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeDisk;
-import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -34,7 +34,7 @@ import kontiki.node.setup.maintenance.backup.restore.NamespaceRestorer;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
 import kontiki.node.setup.maintenance.backup.restore.VolumeOptions;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /** The restores of a history, with the checks of their promises. */
 record RestoreSteps(

@@ -14,7 +14,7 @@ import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeDisk;
 
 /**
  * The API server of a simulated cluster, with the requests that it passes on to the kubelets: those

@@ -31,7 +31,7 @@ import kontiki.node.setup.maintenance.backup.restore.VolumeOptions;
 import kontiki.node.setup.maintenance.backup.restore.VolumeOptions.Choice;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.objects.volume.Claims;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

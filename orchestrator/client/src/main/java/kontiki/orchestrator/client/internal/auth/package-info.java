@@ -1,2 +1,0 @@
-/** Authentication and authorization that a component's server delegates to the API server. */
-package kontiki.orchestrator.client.internal.auth;

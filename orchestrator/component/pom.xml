@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>kontiki</groupId><artifactId>orchestrator</artifactId><version>1.1.0</version></parent>
+  <artifactId>orchestrator-component</artifactId>
+  <name>Orchestrator: health, metrics and flags of components</name>
+  <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-base</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId></dependency>
+    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <profiles>
+    <!-- In a profile, because the quick build would otherwise download these test dependencies. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
