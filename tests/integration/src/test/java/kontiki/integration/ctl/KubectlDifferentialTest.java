@@ -224,6 +224,7 @@ class KubectlDifferentialTest {
       delimiter = '|',
       textBlock =
           """
+          cp web:/tmp/a a/b/web:/a       | if it is a local path, start it with ./
           get pdos                       | did you mean pods?
           apply app.yaml                 | did you mean '-f app.yaml'?
           create app.yaml                | did you mean '-f app.yaml'?
@@ -248,6 +249,7 @@ class KubectlDifferentialTest {
         "apply -f FILES/app-2.yaml; scale deploy/app --replicas=1; apply -f FILES/app-2.yaml",
         "apply -f FILES/lists-1.yaml; apply -f FILES/lists-2.yaml; apply -f FILES/lists-1.yaml",
         "create -f FILES/warnings.yaml; apply -f FILES/warnings.yaml --server-side",
+        "apply -f FILES/lists-2.yaml; set image deploy/app main=nginx:1",
         "delete pod web --grace-period=0 --wait=false -o name",
         "expose deploy/web --name=new --selector=a=1 --selector=b=2 --labels=a=1 --labels=b=2",
         "apply -f FILES/app-2.yaml; set image deploy/app main=redis; label cm app a=1; annotate cm"

@@ -65,6 +65,11 @@ public final class CopyCommand extends AbstractCtlCommand {
         || local.isEmpty()) {
       throw usageError("expected one POD:PATH and one local path");
     }
+    if (local.contains(":") && !local.startsWith(".") && !new File(local).isAbsolute()) {
+      throw usageError(
+          "%s is not [NAMESPACE/]POD:PATH: if it is a local path, start it with ./"
+              .formatted(local));
+    }
     // A relative path starts at the container's working directory.
     String path = (remote.group(3).startsWith("/") ? "" : "./") + remote.group(3);
     try (CtlApiConnection session = cluster.open()) {

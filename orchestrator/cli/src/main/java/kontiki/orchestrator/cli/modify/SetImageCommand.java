@@ -54,6 +54,12 @@ final class SetImageCommand extends AbstractModifyCommand {
     }
   }
 
+  /** kubectl then reports an update even if the images stay the same. */
+  private static boolean hasUnsortedFinalizers(JsonObject object) {
+    List<String> finalizers = object.objectOrEmpty("metadata").strings("finalizers");
+    return !finalizers.equals(finalizers.stream().sorted().toList());
+  }
+
   private void setImages(CtlApiConnection session, CtlFetchedObject object, JsonObject images) {
     JsonObject modified = object.json().deepCopy();
     JsonObject pod = PodTemplates.of(modified).objectOrEmpty("spec");
@@ -70,7 +76,9 @@ final class SetImageCommand extends AbstractModifyCommand {
       }
     }
     ObjectPatch patch = ObjectPatch.of(object.json(), modified, object.json());
-    if (!patch.isEmpty()) {
+    if (!patch.isEmpty()
+        || hasUnsortedFinalizers(modified)
+        || hasUnsortedFinalizers(PodTemplates.of(modified))) {
       write.report(write.patch(session, object, patch), "image updated");
     }
     for (String name : images.keys()) {
