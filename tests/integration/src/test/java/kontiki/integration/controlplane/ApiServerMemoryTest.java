@@ -396,14 +396,18 @@ class ApiServerMemoryTest {
     private String version(String path) throws IOException, InterruptedException {
       HttpResponse<byte[]> response =
           https.send(newRequest(path).build(), HttpResponse.BodyHandlers.ofByteArray());
+      // The server may refuse this read like any other, but it must serve one of the next.
+      for (int retry = 0; retry < 3 && response.statusCode() == 429; retry++) {
+        response = https.send(newRequest(path).build(), HttpResponse.BodyHandlers.ofByteArray());
+      }
+      byte[] body = response.body();
       assertThat(response.statusCode())
-          .as(() -> path + " got " + new String(response.body(), UTF_8))
+          .as(() -> path + " got " + new String(body, UTF_8))
           .isIn(200, 404);
       if (response.statusCode() == 404) {
         return "";
       }
-      JsonObject metadata =
-          Json.parseObject(response.body(), JsonLimits.TRUSTED).objectOrEmpty("metadata");
+      JsonObject metadata = Json.parseObject(body, JsonLimits.TRUSTED).objectOrEmpty("metadata");
       if (path.contains("/namespaces/")) {
         seenVersions.add(metadata.string("resourceVersion", ""));
         return seenVersions.getLast();
