@@ -24,6 +24,28 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ManualProceduresTest {
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.perJvm();
 
+  /** A page, a part of a command on it, and what that command must print. */
+  private static final String INSPECTIONS =
+      """
+      troubleshooting.md | ctl describe pod NAME    | Status: +Running
+      problems.md        | ctl problems deploy/web  | (?i)no problems
+      problems.md        | accepted-problems=       | web annotated
+      problems.md        | events --for pod         | Started
+      reach.md           | reach deployment/web     | (?i)reachable
+      pod-facts.md       | get --raw /podfacts      | 8080
+      timeline.md        | timeline deployment      | Deployment/web
+      backups.md         | label deployment         | web labeled
+      monitoring.md      | targets?job=kubelet      | kn2
+      monitoring.md      | kn1/metrics/cadvisor     | container_cpu_usage_seconds_total
+      monitoring.md      | readyz?verbose           | readyz check passed
+      monitoring.md      | control-plane/members    | (?i)leader
+      monitoring.md      | control-plane/certificates | apiserver
+      metrics.md         | top pods --history       | ^web-
+      metrics.md         | top nodes --history      | ^kn1
+      tracing.md         | proxy/configz            | kubeletconfig
+      certificates.md    | CAS:.metadata            | ^kn1 +[^ <]
+      """;
+
   private TestNamespace namespace;
 
   @BeforeEach
@@ -141,6 +163,27 @@ class ManualProceduresTest {
             namespace
                 .kubectl("run root --dry-run=server --image", IMAGE)
                 .fails("violates PodSecurity \"restricted"));
+  }
+
+  @Test
+  void anApplicationIsInspected() {
+    run("""
+    kontiki ctl create deployment web --image %s
+    kontiki ctl expose deployment web --name db --port 5432 --target-port 8080
+    kontiki ctl rollout status deployment/web
+    """
+            .formatted(IMAGE))
+        .succeeds();
+    String pod = namespace.pods("app=web").getFirst().getMetadata().getName();
+    for (String row : INSPECTIONS.lines().toList()) {
+      String[] cells = row.split(" *\\| *", 3);
+      String command =
+          Manual.command(cells[0], cells[1])
+              .replaceAll("\\b(resize|standby|uploads)\\b", "web")
+              .replaceAll("\\b(db-0|web-0|NAME)\\b", pod)
+              .replace("NAMESPACE", namespace.name());
+      Poll.within(60, () -> run(command).succeeds(cells[2]));
+    }
   }
 
   private List<String> uids(String selector) {
