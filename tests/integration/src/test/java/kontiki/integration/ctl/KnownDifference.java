@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -129,6 +130,11 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               accepted("couldn't find any field")
                   .or(output("^get .*--sort-by").and(KnownDifference::differsOnlyInOrder))),
           new KnownDifference("`wait -A`", accepted("does not match the namespace \"\"")),
+          new KnownDifference(
+              "leaves the fields of a client-side apply",
+              line("^apply .*--field-manager")
+                  .and(line("--server-side"))
+                  .and(KnownDifference::keepsClientSideFields)),
           new KnownDifference("--field-manager` without", refused("needs --server-side")));
 
   static Optional<KnownDifference> explaining(OutcomeComparison result) {
@@ -180,6 +186,22 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
         .out()
         .replaceAll(outcome, "")
         .equals(result.kubectl().out().replaceAll(outcome, ""));
+  }
+
+  /** Only objects of which kubectl has removed the last applied configuration may differ. */
+  private static boolean keepsClientSideFields(OutcomeComparison result) {
+    Map<String, JsonObject> expected = result.kubectl().objects();
+    Map<String, JsonObject> actual = result.ctl().objects();
+    Predicate<JsonObject> isApplied =
+        object -> object.at("metadata", "annotations", LastAppliedAnnotation.KEY) != null;
+    return result.sameCode()
+        && actual.keySet().equals(expected.keySet())
+        && actual.keySet().stream()
+            .filter(path -> !isApplied.test(actual.get(path)) || isApplied.test(expected.get(path)))
+            .allMatch(path ->
+                OutcomeComparison.canonical(actual.get(path), false)
+                    .equals(OutcomeComparison.canonical(expected.get(path), false)))
+        && !result.sameObjects();
   }
 
   private static boolean exposesSeveral(OutcomeComparison result) {

@@ -14,6 +14,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.output.JsonPathTemplate;
 import org.jspecify.annotations.Nullable;
@@ -86,10 +87,7 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
   String output(Outcome outcome) {
     String text = outcome.out();
     if (text.matches("(?s)(\\{\n|apiVersion: ).*")) {
-      text =
-          Yaml.parseManifests(text.getBytes(UTF_8), JsonLimits.TRUSTED).stream()
-              .map(document -> canonical(document, true))
-              .collect(Collectors.joining("\n"));
+      text = canonicalDocuments(text);
     }
     if (line.verb().matches("logs|drain")) {
       // kubectl reads several logs, and evicts several pods, in a random order.
@@ -98,6 +96,17 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
     return AGE.matcher(VOLATILE.matcher(text).replaceAll("*"))
         .replaceAll("*")
         .replaceAll(" {2,}", "  ");
+  }
+
+  /** Output that has other lines between its documents is compared as text. */
+  private static String canonicalDocuments(String text) {
+    try {
+      return Yaml.parseManifests(text.getBytes(UTF_8), JsonLimits.TRUSTED).stream()
+          .map(document -> canonical(document, true))
+          .collect(Collectors.joining("\n"));
+    } catch (TreeSyntaxException notOnlyDocuments) {
+      return text;
+    }
   }
 
   /** The programs have different field managers, so output shows only whether it has any. */
