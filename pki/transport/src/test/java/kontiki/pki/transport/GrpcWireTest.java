@@ -28,6 +28,7 @@ import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ class GrpcWireTest {
   @BeforeEach
   void startReference() throws IOException {
     reference =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new EchoService().definition())
             .maxInboundMessageSize(MESSAGE_LIMIT)
             .build()
@@ -73,7 +74,7 @@ class GrpcWireTest {
   private Channel startServer(boolean onEventLoop) throws IOException {
     server =
         TlsServer.builder()
-            .listenPlain(new InetSocketAddress("127.0.0.1", 0))
+            .listenPlain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .grpc(List.of(new EchoService().definition()))
             .neverBlocks(_ -> onEventLoop)
             .grpcAccounts(_ -> new CountedAccount())

@@ -109,7 +109,10 @@ public final class JsonPath {
       return expressionStep(found.group());
     }
     // Quotes are optional here, and the value has no escapes.
-    String value = found.group(6).replaceAll("^[\"']|[\"']$", "").replaceAll("[\\\\\"]", "\\\\$0");
+    String value =
+        Objects.requireNonNull(found.group(6))
+            .replaceAll("^[\"']|[\"']$", "")
+            .replaceAll("[\\\\\"]", "\\\\$0");
     return expressionStep("[?(@" + found.group(4) + found.group(5) + '"' + value + "\")]");
   }
 

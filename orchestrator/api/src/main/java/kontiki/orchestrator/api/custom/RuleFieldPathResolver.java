@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.custom;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,10 @@ final class RuleFieldPathResolver {
         return null;
       }
       String dottedName = step.group(1);
-      String name = dottedName == null ? step.group(2).replaceAll("\\\\(.)", "$1") : dottedName;
+      String name =
+          dottedName == null
+              ? Objects.requireNonNull(step.group(2)).replaceAll("\\\\(.)", "$1")
+              : dottedName;
       JsonObject properties = current.object("properties");
       JsonObject next = properties == null ? null : properties.object(name);
       if (next != null) {

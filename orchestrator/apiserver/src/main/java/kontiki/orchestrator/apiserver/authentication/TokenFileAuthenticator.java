@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.authentication;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,9 @@ public final class TokenFileAuthenticator implements TokenAuthenticator {
    */
   public TokenFileAuthenticator(String text) {
     CsvReader.CsvReaderBuilder csv =
-        CsvReader.builder().allowMissingFields(true).allowExtraFields(true);
+        CsvReader.builder()
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .extraFieldStrategy(FieldMismatchStrategy.IGNORE);
     try (CsvReader<CsvRecord> lines = csv.ofCsvRecord(text)) {
       lines.forEach(this::add);
     } catch (CsvParseException e) {

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -344,10 +345,11 @@ final class CoreDnsCustomParser {
     require(
         parts.matches(),
         "an answer must be like \"{{ .Name }} 60 IN A ADDRESS\", or AAAA or CNAME");
-    int type = TYPES.getOrDefault(parts.group(3).toUpperCase(Locale.ROOT), 0);
+    int type =
+        TYPES.getOrDefault(Objects.requireNonNull(parts.group(3)).toUpperCase(Locale.ROOT), 0);
     int ttl =
         parts.group(2) == null ? DnsEntry.DEFAULT_TTL_SECONDS : Integer.parseInt(parts.group(2));
-    String value = parts.group(4);
+    String value = Objects.requireNonNull(parts.group(4));
     require(
         type == DnsEntry.CNAME || DnsEntry.ofAddress(value, ttl).type() == type,
         "the address " + value + " is of the other IP family");
