@@ -100,8 +100,10 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
 
   /** Output that has other lines between its documents is compared as text. */
   private static String canonicalDocuments(String text) {
+    // kubectl label prints no separator between YAML documents.
+    String separated = text.replaceAll("(?<!---)\\napiVersion: ", "\n---$0");
     try {
-      return Yaml.parseManifests(text.getBytes(UTF_8), JsonLimits.TRUSTED).stream()
+      return Yaml.parseManifests(separated.getBytes(UTF_8), JsonLimits.TRUSTED).stream()
           .map(document -> canonical(document, true))
           .collect(Collectors.joining("\n"));
     } catch (TreeSyntaxException notOnlyDocuments) {
