@@ -19,6 +19,13 @@ import org.rocksdb.Snapshot;
 final class RocksView implements EngineView {
   private static final int HISTORY_READAHEAD_BYTES = 64 << 10;
 
+  /**
+   * An iterator keeps the files that it started with, even if a compaction has replaced them. On a
+   * nearly full disk, a long scan would use up the reserve that way. So a cursor gets a new
+   * iterator for the same snapshot after this many steps.
+   */
+  private static final int STEPS_PER_ITERATOR = 4_096;
+
   private final RocksEngine engine;
   private final RocksDB db;
   private final Snapshot snapshot;
@@ -74,7 +81,9 @@ final class RocksView implements EngineView {
     private final ReadOptions bounded;
     private final Slice lower;
     private final @Nullable Slice upper;
-    private final RocksIterator iterator;
+    private final ColumnFamilyHandle family;
+    private RocksIterator iterator;
+    private int steps;
     private boolean valid;
 
     RocksCursor(Table table, byte[] from, byte @Nullable [] to) {
@@ -89,7 +98,8 @@ final class RocksView implements EngineView {
       if (upper != null) {
         bounded.setIterateUpperBound(upper);
       }
-      iterator = db.newIterator(engine.family(table), bounded);
+      family = engine.family(table);
+      iterator = db.newIterator(family, bounded);
       iterator.seekToFirst();
       check();
     }
@@ -101,6 +111,11 @@ final class RocksView implements EngineView {
 
     @Override
     public void seek(byte[] key) {
+      if (++steps >= STEPS_PER_ITERATOR) {
+        steps = 0;
+        iterator.close();
+        iterator = db.newIterator(family, bounded);
+      }
       iterator.seek(key);
       check();
     }
@@ -109,6 +124,9 @@ final class RocksView implements EngineView {
     public void next() {
       iterator.next();
       check();
+      if (valid && ++steps >= STEPS_PER_ITERATOR) {
+        seek(iterator.key());
+      }
     }
 
     @Override
