@@ -58,7 +58,7 @@ public final class CelBaseEnvironment {
         .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
         .addLibraries(
             CelExtensions.strings(),
-            CelExtensions.sets(),
+            CelExtensions.sets(OPTIONS),
             CelExtensions.lists(SLICE, FLATTEN, RANGE, DISTINCT, REVERSE, SORT),
             CelExtensions.optional(),
             CelExtensions.comprehensions())
