@@ -27,7 +27,7 @@ class ManualProceduresTest {
   /** A page, a part of a command on it, and what that command must print. */
   private static final String INSPECTIONS =
       """
-      troubleshooting.md | ctl describe pod NAME    | Status: +Running
+      troubleshooting.md | ctl describe pod NAME    | Phase: +Running
       problems.md        | ctl problems deploy/web  | (?i)no problems
       problems.md        | accepted-problems=       | web annotated
       problems.md        | events --for pod         | Started
@@ -43,7 +43,7 @@ class ManualProceduresTest {
       metrics.md         | top pods --history       | ^web-
       metrics.md         | top nodes --history      | ^kn1
       tracing.md         | proxy/configz            | kubeletconfig
-      certificates.md    | CAS:.metadata            | ^kn1 +[^ <]
+      certificates.md    | CAS:.metadata            | ^NODE +CAS
       """;
 
   private TestNamespace namespace;
