@@ -18,7 +18,9 @@ import dev.cel.common.types.StructType;
 import dev.cel.compiler.CelCompiler;
 import dev.cel.compiler.CelCompilerFactory;
 import dev.cel.extensions.CelExtensions;
+import dev.cel.extensions.CelStringExtensions;
 import dev.cel.parser.CelStandardMacro;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
@@ -57,8 +59,10 @@ public final class CelBaseEnvironment {
         .setOptions(OPTIONS)
         .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
         .addLibraries(
-            CelExtensions.strings(),
-            CelExtensions.sets(OPTIONS),
+            // StringFunctions declares format, because it must print values as Kubernetes does.
+            CelExtensions.strings(
+                EnumSet.complementOf(EnumSet.of(CelStringExtensions.Function.FORMAT))),
+            CelExtensions.sets(),
             CelExtensions.lists(SLICE, FLATTEN, RANGE, DISTINCT, REVERSE, SORT),
             CelExtensions.optional(),
             CelExtensions.comprehensions())
