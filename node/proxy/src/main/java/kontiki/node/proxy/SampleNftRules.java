@@ -74,9 +74,7 @@ public final class SampleNftRules {
             new LoadBalancerInfo(List.of("192.0.2." + number), List.of("198.51.100.0/24")),
             80,
             30000 + number,
-            false,
-            localWithAffinity,
-            localWithAffinity ? 60 : 0,
+            new ServicePortInfo.TrafficPolicy(false, localWithAffinity, localWithAffinity ? 60 : 0),
             IntStream.range(2, 2 + endpoints)
                 .mapToObj(
                     i -> new ServiceEndpoint("10.244.0." + i, 8080, i == 2, true, true, false))

@@ -151,9 +151,10 @@ final class ServiceTranslator {
                   balancer,
                   port(port.getPort()),
                   nodePort(port),
-                  "Local".equals(spec.getInternalTrafficPolicy()),
-                  "Local".equals(spec.getExternalTrafficPolicy()),
-                  affinitySeconds(),
+                  new ServicePortInfo.TrafficPolicy(
+                      "Local".equals(spec.getInternalTrafficPolicy()),
+                      "Local".equals(spec.getExternalTrafficPolicy()),
+                      affinitySeconds()),
                   endpoints.of(name, protocol, limit))));
     }
   }

@@ -122,7 +122,7 @@ class ProxyObjectReaderTest {
   void affinityUsesApiDefaultTimeout() {
     Service sticky = service("a").editSpec().withSessionAffinity("ClientIP").endSpec().build();
     assertThat(ProxyObjectReader.servicePorts(List.of(sticky), List.of(), "kn1"))
-        .allMatch(port -> port.affinitySeconds() == 10_800);
+        .allMatch(port -> port.policy().affinitySeconds() == 10_800);
   }
 
   @Test

@@ -72,7 +72,7 @@ public final class ApiServer implements AutoCloseable {
     FlowControlDefaults flows = FlowControlDefaults.read();
     this.core = new RegistryComponents(configuration, store, identities, ready, clock);
     this.handlers = new HandlerComponents(configuration, core, identities, flows, clock);
-    AuthnAuditLimitSettings settings = configuration.access();
+    AuthnAuditLimitSettings settings = configuration.accessControl().access();
     FlowControlDefaultsEnsurer flowObjects =
         new FlowControlDefaultsEnsurer(core.registry, flows, clock);
     ExtensionAuthenticationPublisher extensions =
@@ -80,11 +80,11 @@ public final class ApiServer implements AutoCloseable {
             core.registry, () -> identities.extensionAuthData(settings.authentication()));
     ServiceCidrReconciler network =
         new ServiceCidrReconciler(core.registry, core.allocations, clock);
-    InetSocketAddress first = configuration.listen().getFirst();
+    InetSocketAddress first = configuration.serving().listen().getFirst();
     String advertised =
-        configuration.advertised() == null
+        configuration.serving().advertised() == null
             ? IpAddresses.text(first.getAddress())
-            : configuration.advertised();
+            : configuration.serving().advertised();
     this.metricsTargets = new MetricsTargets(configuration, core.registry, advertised);
     String address = IpAddresses.withPort(advertised, first.getPort());
     this.configReloader =
@@ -114,7 +114,7 @@ public final class ApiServer implements AutoCloseable {
     handlers.metrics.add(out -> handlers.authenticators.oidc.writeMetrics(out, address));
     this.server =
         TlsServer.builder()
-            .listen(configuration.listen().toArray(InetSocketAddress[]::new))
+            .listen(configuration.serving().listen().toArray(InetSocketAddress[]::new))
             .identity(identities.server())
             .clientAuth(TlsServer.ClientAuth.OPTIONAL)
             .limits(

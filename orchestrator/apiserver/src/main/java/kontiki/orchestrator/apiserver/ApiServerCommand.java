@@ -216,25 +216,26 @@ public final class ApiServerCommand implements Callable<Integer> {
     return new ApiServerConfiguration(
         store.store(),
         encryption.settings(),
-        serving.listenAddresses(),
-        serving.advertiseAddress(services.getFirst()),
-        serving.tls(),
-        clientCaFiles,
-        serving.nodeCaFiles(),
-        accounts.accounts(),
-        services,
-        nodePortRange(),
-        kubelets.kubelets(clientCaFiles.getFirst()),
-        frontProxy.configuration(settings.proxy(), clientCaFiles.getFirst()),
-        authorization.authorizers(),
-        new AuthnAuditLimitSettings(concurrencyLimit, requestTimeout(), settings, audit.audit()),
+        new ApiServerConfiguration.Serving(
+            serving.listenAddresses(),
+            serving.advertiseAddress(services.getFirst()),
+            serving.tls(),
+            clientCaFiles,
+            serving.nodeCaFiles()),
+        new ApiServerConfiguration.AccessControl(
+            accounts.accounts(),
+            authorization.authorizers(),
+            new AuthnAuditLimitSettings(
+                concurrencyLimit, requestTimeout(), settings, audit.audit())),
+        new ApiServerConfiguration.ServiceRanges(services, nodePortRange()),
+        new ApiServerConfiguration.Outbound(
+            kubelets.kubelets(clientCaFiles.getFirst()),
+            frontProxy.configuration(settings.proxy(), clientCaFiles.getFirst()),
+            egress.open(traces)),
         admission.settings(),
         runtimeConfig.served(),
-        eventArchive.settings(),
-        metricsTargets.settings(),
-        traces,
-        egress.open(traces),
-        spec);
+        new ApiServerConfiguration.Diagnostics(
+            eventArchive.settings(), metricsTargets.settings(), traces, spec));
   }
 
   /** Checks the limits and ranges without starting anything, or throws IllegalArgumentException. */

@@ -26,43 +26,74 @@ import picocli.CommandLine.Model.CommandSpec;
  * The startup configuration of an API server.
  *
  * @param encryption the encryption at rest settings
- * @param listen the listen addresses; port 0 picks a free port
- * @param advertised the address that pods use to reach the server; null for the first listen
- *     address
- * @param clientCaFiles CA files trusted for any client
- * @param nodeCaFiles CA files trusted for nodes only; may be empty
- * @param services the service CIDRs, at most one per IP family
- * @param accounts the service account token settings
- * @param authorization the authorizers, in evaluation order
  * @param served the built-in resources that clients can access
- * @param eventArchive null if events are not archived
- * @param metrics the components whose metrics are relayed
- * @param tracing null if requests are not traced
- * @param egress closed when the server is closed
- * @param command the command line that /flagz shows, if there is one
  */
 public record ApiServerConfiguration(
     Store store,
     ReloadableConfig<EncryptionSettings> encryption,
-    List<InetSocketAddress> listen,
-    @Nullable String advertised,
-    ServingTls tls,
-    List<Path> clientCaFiles,
-    List<Path> nodeCaFiles,
-    ServiceAccounts accounts,
-    List<ServiceCidr> services,
-    PortRange nodePorts,
-    @Nullable Kubelets kubelets,
-    @Nullable FrontProxy frontProxy,
-    ReloadableConfig<List<AuthorizerConfig>> authorization,
-    AuthnAuditLimitSettings access,
+    Serving serving,
+    AccessControl accessControl,
+    ServiceRanges ranges,
+    Outbound outbound,
     AdmissionSettings admission,
     ResourceCatalog served,
-    @Nullable EventArchiveSettings eventArchive,
-    MetricsTargetSettings metrics,
-    @Nullable TracingSettings tracing,
-    EgressSelector egress,
-    @Nullable CommandSpec command) {
+    Diagnostics diagnostics) {
+  /**
+   * Where the server listens, and which certificates it presents and trusts.
+   *
+   * @param listen the listen addresses; port 0 picks a free port
+   * @param advertised the address that pods use to reach the server; null for the first listen
+   *     address
+   * @param clientCaFiles CA files trusted for any client
+   * @param nodeCaFiles CA files trusted for nodes only; may be empty
+   */
+  public record Serving(
+      List<InetSocketAddress> listen,
+      @Nullable String advertised,
+      ServingTls tls,
+      List<Path> clientCaFiles,
+      List<Path> nodeCaFiles) {}
+
+  /**
+   * Who may send requests, and what they may do.
+   *
+   * @param accounts the service account token settings
+   * @param authorization the authorizers, in evaluation order
+   */
+  public record AccessControl(
+      ServiceAccounts accounts,
+      ReloadableConfig<List<AuthorizerConfig>> authorization,
+      AuthnAuditLimitSettings access) {}
+
+  /**
+   * What the server allocates to Services.
+   *
+   * @param services the service CIDRs, at most one per IP family
+   */
+  public record ServiceRanges(List<ServiceCidr> services, PortRange nodePorts) {}
+
+  /**
+   * The connections that the server opens.
+   *
+   * @param egress closed when the server is closed
+   */
+  public record Outbound(
+      @Nullable Kubelets kubelets, @Nullable FrontProxy frontProxy, EgressSelector egress) {}
+
+  /**
+   * What the server records and reports about the cluster and itself.
+   *
+   * @param eventArchive null if events are not archived
+   * @param metrics the components whose metrics are relayed
+   * @param tracing null if requests are not traced
+   * @param command the command line that /flagz shows, if there is one
+   */
+  public record Diagnostics(
+      @Nullable EventArchiveSettings eventArchive,
+      MetricsTargetSettings metrics,
+      @Nullable TracingSettings tracing,
+      @Nullable CommandSpec command) {}
+
   /** The serving certificate, and the TLS versions and cipher suites that clients may use. */
   public record ServingTls(Path certificate, Path privateKey, TlsParameters parameters) {}
 

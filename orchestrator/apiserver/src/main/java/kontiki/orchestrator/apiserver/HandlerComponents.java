@@ -92,16 +92,17 @@ final class HandlerComponents {
     ResourceRegistry registry = core.registry;
     TableConverter tables = new TableConverter(clock);
     this.responses = new ResponseWriter(tables);
-    ApiServerConfiguration.Kubelets kubeletTls = configuration.kubelets();
+    ApiServerConfiguration.Kubelets kubeletTls = configuration.outbound().kubelets();
     this.kubelets =
         new KubeletConnector(
             core.registry,
             kubeletClient(kubeletTls, HttpsClient::create),
             kubeletTls == null ? null : kubeletTls.kubeadm(),
             core.egress.cluster());
-    this.logSearchClient = kubeletClient(configuration.kubelets(), HttpsClient::createHttp1);
-    AuthnAuditLimitSettings settings = configuration.access();
-    TracingSettings tracing = configuration.tracing();
+    this.logSearchClient =
+        kubeletClient(configuration.outbound().kubelets(), HttpsClient::createHttp1);
+    AuthnAuditLimitSettings settings = configuration.accessControl().access();
+    TracingSettings tracing = configuration.diagnostics().tracing();
     this.tracer = tracing == null ? null : new RequestTracer(tracing, clock, random);
     this.audit = Auditor.start(settings.audit(), core.egress.controlPlane(), clock);
     this.authenticators =
@@ -151,14 +152,14 @@ final class HandlerComponents {
       ApiServerHealthChecks health, String address, MetricsTargets metricsTargets) {
     ResourceRegistry registry = core.registry;
     List<URI> datastoreEndpoints = configuration.store().endpoints();
-    String keysUri = configuration.accounts().jwksUri();
+    String keysUri = configuration.accessControl().accounts().jwksUri();
     NonResourceRoutes paths =
         new NonResourceRoutes(
             health,
             metrics,
             new ZPages(
                 "kube-apiserver",
-                configuration.command(),
+                configuration.diagnostics().command(),
                 "/healthz",
                 "/livez",
                 "/metrics",
@@ -172,7 +173,8 @@ final class HandlerComponents {
                 authenticators.signer,
                 keysUri == null ? "https://" + address + OidcDiscoveryRoutes.KEYS_PATH : keysUri));
     return new HandlerChain(
-        new CacheSyncGate(core.crdController.served(), configuration.access().requestTimeout()),
+        new CacheSyncGate(
+            core.crdController.served(), configuration.accessControl().access().requestTimeout()),
         authenticators.authentication,
         audit,
         tracer,
@@ -198,7 +200,9 @@ final class HandlerComponents {
                     clock),
                 new EventSearchRoute(core.eventArchiver, registry, core.authorizer),
                 new AggregatedRoutes(
-                    core.aggregation, core.frontProxy, configuration.access().authentication()),
+                    core.aggregation,
+                    core.frontProxy,
+                    configuration.accessControl().access().authentication()),
                 new ComponentStatusRoutes(
                     registry,
                     core.feed::problem,

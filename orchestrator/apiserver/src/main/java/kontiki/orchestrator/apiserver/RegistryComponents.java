@@ -98,15 +98,17 @@ final class RegistryComponents {
     this.measuredStorage = new MeasuredStorage(store);
     this.storage = new EncryptedStorage(measuredStorage, configuration.encryption().initial());
     ServiceCidrSource ranges =
-        new ServiceCidrSource(configuration.services(), resource -> registry().cache(resource));
+        new ServiceCidrSource(
+            configuration.ranges().services(), resource -> registry().cache(resource));
     this.allocations =
-        new ServiceAllocator(storage, ranges, configuration.nodePorts(), clock, random);
+        new ServiceAllocator(storage, ranges, configuration.ranges().nodePorts(), clock, random);
     ResourceCatalog catalog = ResourceCatalog.builtin();
     this.bootstrapTokens =
         new BootstrapTokenEncryption(
             identities
                 .cipher(SecretCipher.BOOTSTRAP_TOKENS)
-                .filter(_ -> configuration.access().authentication().bootstrapTokens()));
+                .filter(_ ->
+                    configuration.accessControl().access().authentication().bootstrapTokens()));
     List<StoredResource> resources =
         ResourceRegistry.stored(
             catalog, BuiltinStrategies.all(new ServiceStrategy(allocations), bootstrapTokens));
@@ -115,19 +117,22 @@ final class RegistryComponents {
     this.decryptionRetrier = new DecryptionRetrier(storage, feed);
     this.access = new AccessControlFactory(resources, storage, this::registry);
     ServiceResolver addresses = new ServiceResolver(access.resourceNamed("services"));
-    this.egress = configuration.egress();
+    this.egress = configuration.outbound().egress();
     this.webhookClient = new WebhookClient(addresses, egress);
     this.frontProxy = new FrontProxy(identities.frontProxy(), addresses, egress.cluster());
     this.policy =
-        configuration.accounts().signingKey() == null
-                && configuration.accounts().signingEndpoint() == null
+        configuration.accessControl().accounts().signingKey() == null
+                && configuration.accessControl().accounts().signingEndpoint() == null
             ? BootstrapPolicy.readWithoutTokens()
             : BootstrapPolicy.read();
     this.rbac = access.rbac();
     this.authorizer =
         new ReloadableAuthorizer(
             access.authorizerChain(
-                configuration.authorization().initial(), policy, rbac, egress.controlPlane()));
+                configuration.accessControl().authorization().initial(),
+                policy,
+                rbac,
+                egress.controlPlane()));
     this.admissionFactory =
         new AdmissionChainFactory(access, configuration.admission(), webhookMetrics);
     this.admission =
@@ -157,7 +162,7 @@ final class RegistryComponents {
                     access.resourceNamed("namespaces").cache(), secretHistory, authorizer)),
             new ObjectWriter(storage, admission, requestMemory, limiter, clock, random),
             new ObjectDeleter(storage, admission, requestMemory, limiter, clock));
-    EventArchiveSettings archive = configuration.eventArchive();
+    EventArchiveSettings archive = configuration.diagnostics().eventArchive();
     this.eventArchiver =
         archive == null ? null : new EventArchiver(archive, registry, feed, storage);
     this.typeCheckController = new PolicyTypeCheckController(registry, feed);
@@ -211,11 +216,11 @@ final class RegistryComponents {
             admissionFactory::useManifests)
         .with(
             "authentication",
-            configuration.access().authentication().issuers(),
+            configuration.accessControl().access().authentication().issuers(),
             authenticators.oidc::replace)
         .with(
             "authorization",
-            configuration.authorization(),
+            configuration.accessControl().authorization(),
             authorizers ->
                 authorizer.replace(
                     access.authorizerChain(authorizers, policy, rbac, egress.controlPlane())));

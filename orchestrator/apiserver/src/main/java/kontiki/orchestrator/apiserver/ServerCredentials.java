@@ -44,29 +44,31 @@ final class ServerCredentials {
       ApiServerConfiguration configuration,
       @Nullable PrivateKey signingKey,
       List<PublicKey> verifyingKeys) {
-    List<Path> trusted = new ArrayList<>(configuration.clientCaFiles());
-    trusted.addAll(configuration.nodeCaFiles());
-    AuthenticationSettings.Proxy proxy = configuration.access().authentication().proxy();
+    List<Path> trusted = new ArrayList<>(configuration.serving().clientCaFiles());
+    trusted.addAll(configuration.serving().nodeCaFiles());
+    AuthenticationSettings.Proxy proxy =
+        configuration.accessControl().access().authentication().proxy();
     if (proxy != null) {
       trusted.add(proxy.ca());
     }
     this.proxies = proxy == null ? null : TlsIdentity.trusting(proxy.ca());
-    ApiServerConfiguration.ServingTls tls = configuration.tls();
+    ApiServerConfiguration.ServingTls tls = configuration.serving().tls();
     this.server =
         TlsIdentity.load(tls.certificate(), tls.privateKey(), trusted.toArray(Path[]::new))
             .restrictedTo(tls.parameters());
-    this.clients = TlsIdentity.trusting(configuration.clientCaFiles().toArray(Path[]::new));
+    this.clients =
+        TlsIdentity.trusting(configuration.serving().clientCaFiles().toArray(Path[]::new));
     this.nodes =
-        configuration.nodeCaFiles().isEmpty()
+        configuration.serving().nodeCaFiles().isEmpty()
             ? null
-            : TlsIdentity.trusting(configuration.nodeCaFiles().toArray(Path[]::new));
-    ApiServerConfiguration.FrontProxy proxyConfig = configuration.frontProxy();
+            : TlsIdentity.trusting(configuration.serving().nodeCaFiles().toArray(Path[]::new));
+    ApiServerConfiguration.FrontProxy proxyConfig = configuration.outbound().frontProxy();
     this.frontProxy =
         proxyConfig == null
             ? null
             : TlsIdentity.load(
                 proxyConfig.certificate(), proxyConfig.privateKey(), proxyConfig.caFile());
-    this.accounts = configuration.accounts();
+    this.accounts = configuration.accessControl().accounts();
     this.signingKey = signingKey;
     this.verifyingKeys = verifyingKeys;
   }
@@ -82,7 +84,7 @@ final class ServerCredentials {
    * @throws PkiException if a file is missing, unreadable, or does not match the others
    */
   static ServerCredentials load(ApiServerConfiguration configuration) {
-    ApiServerConfiguration.ServiceAccounts accounts = configuration.accounts();
+    ApiServerConfiguration.ServiceAccounts accounts = configuration.accessControl().accounts();
     Path signing = accounts.signingKey();
     PrivateKey signingKey =
         signing == null ? null : Pem.privateKey(read(signing), signing.toString());
@@ -92,8 +94,9 @@ final class ServerCredentials {
     }
     ServerCredentials identities = new ServerCredentials(configuration, signingKey, verifying);
     requireValid(
-        configuration.tls().certificate(), identities.server.certificateChain().getFirst());
-    identities.requireNamedProxies(configuration.access().authentication());
+        configuration.serving().tls().certificate(),
+        identities.server.certificateChain().getFirst());
+    identities.requireNamedProxies(configuration.accessControl().access().authentication());
     return identities;
   }
 

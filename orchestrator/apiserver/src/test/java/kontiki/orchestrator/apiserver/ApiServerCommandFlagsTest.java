@@ -51,7 +51,7 @@ class ApiServerCommandFlagsTest {
 
   @Test
   void defaultsMatchKubernetes() {
-    assertThat(parse().access()).isEqualTo(TestApiServer.DEFAULT_ACCESS);
+    assertThat(parse().accessControl().access()).isEqualTo(TestApiServer.DEFAULT_ACCESS);
   }
 
   @Test
@@ -67,6 +67,7 @@ class ApiServerCommandFlagsTest {
                 "--oidc-required-claim=c=d",
                 "--requestheader-client-ca-file=" + file,
                 "--requestheader-allowed-names=front-proxy-client,aggregator")
+            .accessControl()
             .access()
             .authentication();
     assertThat(settings.anonymous().enabled()).isFalse();
@@ -88,6 +89,7 @@ class ApiServerCommandFlagsTest {
                 "--audit-log-maxbackup=10",
                 "--audit-log-maxsize=200",
                 "--audit-log-format=json")
+            .accessControl()
             .access()
             .audit()
             .log();
@@ -99,8 +101,9 @@ class ApiServerCommandFlagsTest {
   @Test
   void advertisedAddressMatchesServiceIpFamily() {
     String both = "--service-cluster-ip-range=fd00:10:96::/112,10.96.0.0/16";
-    assertThat(parse(both, "--advertise-address=fd00::5").advertised()).isEqualTo("fd00::5");
-    assertThat(parse("--advertise-address=10.0.0.5").advertised()).isEqualTo("10.0.0.5");
+    assertThat(parse(both, "--advertise-address=fd00::5").serving().advertised())
+        .isEqualTo("fd00::5");
+    assertThat(parse("--advertise-address=10.0.0.5").serving().advertised()).isEqualTo("10.0.0.5");
     assertThatThrownBy(() -> parse(both, "--advertise-address=10.0.0.5"))
         .hasMessageContaining(
             "service IP family \"fd00:10:96::/112\" must match public address family \"10.0.0.5\"");
@@ -111,19 +114,23 @@ class ApiServerCommandFlagsTest {
   @Test
   void listensOnAdvertisedAddressOfThisHost() throws Exception {
     InetSocketAddress loopback = new InetSocketAddress("127.0.0.1", 6443);
-    assertThat(parse().listen()).containsExactly(loopback);
-    assertThat(parse("--advertise-address=203.0.113.9").listen()).containsExactly(loopback);
+    assertThat(parse().serving().listen()).containsExactly(loopback);
+    assertThat(parse("--advertise-address=203.0.113.9").serving().listen())
+        .containsExactly(loopback);
     assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null);
     String services = "--service-cluster-ip-range=fd00:10:96::/112";
-    assertThat(parse(services, "--advertise-address=::1").listen())
+    assertThat(parse(services, "--advertise-address=::1").serving().listen())
         .containsExactly(loopback, new InetSocketAddress("::1", 6443));
-    assertThat(parse(services, "--advertise-address=::1", "--bind-address=127.0.0.1").listen())
+    assertThat(
+            parse(services, "--advertise-address=::1", "--bind-address=127.0.0.1")
+                .serving()
+                .listen())
         .containsExactly(loopback);
   }
 
   @Test
   void wildcardBindAddressAdvertisesAddressOfThisHost() throws Exception {
-    String advertised = parse("--bind-address=0.0.0.0").advertised();
+    String advertised = parse("--bind-address=0.0.0.0").serving().advertised();
     assertThat(advertised).isNotNull();
     assertThat(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(advertised))).isNotNull();
   }

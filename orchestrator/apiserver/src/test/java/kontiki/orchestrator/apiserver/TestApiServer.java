@@ -245,40 +245,40 @@ public final class TestApiServer implements AutoCloseable {
     return new ApiServerConfiguration(
         store(pki, endpoints),
         encryption,
-        List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
-        ADVERTISED,
-        new ApiServerConfiguration.ServingTls(
-            pki.certificate(CertificateSet.API_SERVER, "apiserver"),
-            pki.key(CertificateSet.API_SERVER, "apiserver"),
-            TlsParameters.DEFAULT),
-        List.of(pki.caCertificate(CertificateSet.API_SERVER)),
-        List.of(pki.caCertificate(CertificateSet.API_SERVER_NODE)),
-        new ApiServerConfiguration.ServiceAccounts(
-            new TokenPolicy(ISSUERS, ISSUERS, true),
-            null,
-            List.of(pki.serviceAccountPublicKey()),
-            pki.serviceAccountKey(),
-            null),
-        ServiceCidr.parseAll(services),
-        new PortRange(30_000, 32_767),
-        new ApiServerConfiguration.Kubelets(
-            pki.caCertificate(CertificateSet.API_SERVER_NODE),
-            pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
-            pki.key(CertificateSet.API_SERVER_NODE, "apiserver"),
-            null),
-        new ApiServerConfiguration.FrontProxy(
-            pki.caCertificate(CertificateSet.API_SERVER),
-            pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
-            pki.key(CertificateSet.API_SERVER, "front-proxy")),
-        authorization,
-        access,
+        new ApiServerConfiguration.Serving(
+            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+            ADVERTISED,
+            new ApiServerConfiguration.ServingTls(
+                pki.certificate(CertificateSet.API_SERVER, "apiserver"),
+                pki.key(CertificateSet.API_SERVER, "apiserver"),
+                TlsParameters.DEFAULT),
+            List.of(pki.caCertificate(CertificateSet.API_SERVER)),
+            List.of(pki.caCertificate(CertificateSet.API_SERVER_NODE))),
+        new ApiServerConfiguration.AccessControl(
+            new ApiServerConfiguration.ServiceAccounts(
+                new TokenPolicy(ISSUERS, ISSUERS, true),
+                null,
+                List.of(pki.serviceAccountPublicKey()),
+                pki.serviceAccountKey(),
+                null),
+            authorization,
+            access),
+        new ApiServerConfiguration.ServiceRanges(
+            ServiceCidr.parseAll(services), new PortRange(30_000, 32_767)),
+        new ApiServerConfiguration.Outbound(
+            new ApiServerConfiguration.Kubelets(
+                pki.caCertificate(CertificateSet.API_SERVER_NODE),
+                pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
+                pki.key(CertificateSet.API_SERVER_NODE, "apiserver"),
+                null),
+            new ApiServerConfiguration.FrontProxy(
+                pki.caCertificate(CertificateSet.API_SERVER),
+                pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
+                pki.key(CertificateSet.API_SERVER, "front-proxy")),
+            EgressSelector.DIRECT),
         AdmissionSettings.DEFAULT,
         ResourceCatalog.builtin(),
-        null,
-        MetricsTargetSettings.NONE,
-        null,
-        EgressSelector.DIRECT,
-        null);
+        new ApiServerConfiguration.Diagnostics(null, MetricsTargetSettings.NONE, null, null));
   }
 
   static ApiServerConfiguration.Store store(PkiDirectory pki, List<URI> endpoints) {

@@ -77,32 +77,34 @@ public final class EmbeddedApiServer implements AutoCloseable {
     return new ApiServerConfiguration(
         new ApiServerConfiguration.Store(List.of(), null, HISTORY_RETENTION),
         ReloadableConfig.fixed(EncryptionSettings.NONE),
-        List.of(address),
-        "127.0.0.1",
-        new ApiServerConfiguration.ServingTls(
-            files.servingCertificate(), files.servingKey(), TlsParameters.DEFAULT),
-        List.of(files.caCertificate()),
-        List.of(),
-        new ApiServerConfiguration.ServiceAccounts(
-            new TokenPolicy(ISSUERS, ISSUERS, true),
+        new ApiServerConfiguration.Serving(
+            List.of(address),
+            "127.0.0.1",
+            new ApiServerConfiguration.ServingTls(
+                files.servingCertificate(), files.servingKey(), TlsParameters.DEFAULT),
+            List.of(files.caCertificate()),
+            List.of()),
+        new ApiServerConfiguration.AccessControl(
+            new ApiServerConfiguration.ServiceAccounts(
+                new TokenPolicy(ISSUERS, ISSUERS, true),
+                null,
+                List.of(files.serviceAccountPublicKey()),
+                files.serviceAccountKey(),
+                null),
+            ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
+            new AuthnAuditLimitSettings(
+                MAX_REQUESTS_IN_FLIGHT, REQUEST_TIMEOUT, authentication, null)),
+        new ApiServerConfiguration.ServiceRanges(
+            ServiceCidr.parseAll("10.96.0.0/16"), new PortRange(30_000, 32_767)),
+        new ApiServerConfiguration.Outbound(
             null,
-            List.of(files.serviceAccountPublicKey()),
-            files.serviceAccountKey(),
-            null),
-        ServiceCidr.parseAll("10.96.0.0/16"),
-        new PortRange(30_000, 32_767),
-        null,
-        null,
-        ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
-        new AuthnAuditLimitSettings(MAX_REQUESTS_IN_FLIGHT, REQUEST_TIMEOUT, authentication, null),
-        // A share of the test's heap would make results depend on its JVM options.
+            null,
+            EgressSelector
+                .DIRECT), // A share of the test's heap would make results depend on its JVM
+                          // options.
         AdmissionSettings.DEFAULT.without(AdmissionSettings.NAMESPACE_LIMITS),
         ResourceCatalog.builtin(),
-        null,
-        MetricsTargetSettings.NONE,
-        null,
-        EgressSelector.DIRECT,
-        null);
+        new ApiServerConfiguration.Diagnostics(null, MetricsTargetSettings.NONE, null, null));
   }
 
   public void awaitReady(Duration timeout) throws InterruptedException {

@@ -214,15 +214,9 @@ final class PodPlanRunner {
         container.getName(),
         0,
         done ? ContainerInstance.State.EXITED : ContainerInstance.State.RUNNING,
-        NOW,
-        NOW,
-        done ? NOW : null,
-        exitCode,
-        "",
-        "",
-        "image",
-        IMAGE.getId(),
-        ContainerSpecHash.of(container),
+        new ContainerInstance.Times(NOW, NOW, done ? NOW : null),
+        new ContainerInstance.Exit(exitCode, "", ""),
+        new ContainerInstance.Source("image", IMAGE.getId(), ContainerSpecHash.of(container)),
         null,
         null);
   }

@@ -22,18 +22,18 @@ final class KvTopJsonFormatter {
     var status = member.status();
     if (status != null) {
       json.name("id").string(status.id()).name("role").string(status.role());
-      json.field("term", status.term())
-          .field("index", status.index())
-          .field("lag", status.lag())
+      json.field("term", status.raft().term())
+          .field("index", status.raft().index())
+          .field("lag", status.raft().lag())
           .field("dbSize", status.size())
           .field("dbSizeInUse", status.sizeInUse());
-      optionalNumber(json, "requestsPerSecond", status.requests());
-      optionalNumber(json, "putsPerSecond", status.puts());
-      optionalNumber(json, "p99Seconds", status.p99());
-      optionalNumber(json, "fsyncP99Seconds", status.syncP99());
-      json.field("watchers", status.watchers())
-          .field("slowWatchers", status.slowWatchers())
-          .field("pendingEvents", status.pendingEvents());
+      optionalNumber(json, "requestsPerSecond", status.activity().requests());
+      optionalNumber(json, "putsPerSecond", status.activity().puts());
+      optionalNumber(json, "p99Seconds", status.activity().p99());
+      optionalNumber(json, "fsyncP99Seconds", status.activity().syncP99());
+      json.field("watchers", status.watches().watchers())
+          .field("slowWatchers", status.watches().slowWatchers())
+          .field("pendingEvents", status.watches().pendingEvents());
     }
     json.name(status == null ? "problems" : "alarms").open('[');
     member.alarms().forEach(alarm -> json.string(alarm.strip()));

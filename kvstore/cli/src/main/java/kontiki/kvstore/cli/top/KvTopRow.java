@@ -12,30 +12,35 @@ import org.jspecify.annotations.Nullable;
  * @param alarms the member's alarms or errors
  */
 record KvTopRow(String name, @Nullable MemberStats status, List<String> alarms) {
-  /**
-   * A member's state, and its activity since the previous poll.
-   *
-   * @param lag entries committed by any member that this member has not applied
-   * @param requests KV requests per second
-   * @param puts puts per second, including those proposed by other members
-   * @param p99 the 99th percentile of KV request latency, in seconds
-   * @param syncP99 the 99th percentile of WAL fsync latency, in seconds
-   */
+  /** A member's state, and its activity since the previous poll. */
   record MemberStats(
       String id,
       String role,
-      long term,
-      long index,
-      long lag,
+      RaftPosition raft,
       long size,
       long sizeInUse,
-      double requests,
-      double puts,
-      double p99,
-      double syncP99,
-      long watchers,
-      long slowWatchers,
-      long pendingEvents) {}
+      Activity activity,
+      Watches watches) {
+    /**
+     * How far the member is in the log.
+     *
+     * @param lag entries committed by any member that this member has not applied
+     */
+    record RaftPosition(long term, long index, long lag) {}
+
+    /**
+     * Rates and latencies since the previous poll.
+     *
+     * @param requests KV requests per second
+     * @param puts puts per second, including those proposed by other members
+     * @param p99 the 99th percentile of KV request latency, in seconds
+     * @param syncP99 the 99th percentile of WAL fsync latency, in seconds
+     */
+    record Activity(double requests, double puts, double p99, double syncP99) {}
+
+    /** The watchers, and the events that wait for them. */
+    record Watches(long watchers, long slowWatchers, long pendingEvents) {}
+  }
 
   private static final double QUANTILE = 0.99;
 
@@ -59,18 +64,19 @@ record KvTopRow(String name, @Nullable MemberStats status, List<String> alarms) 
         new MemberStats(
             Long.toHexString(id),
             role,
-            status.getRaftTerm(),
-            status.getRaftIndex(),
-            Math.max(0, committed - status.getRaftAppliedIndex()),
+            new MemberStats.RaftPosition(
+                status.getRaftTerm(),
+                status.getRaftIndex(),
+                Math.max(0, committed - status.getRaftAppliedIndex())),
             status.getDbSize(),
             status.getDbSizeInUse(),
-            (scrape.requests() - old.requests()) / seconds,
-            (scrape.puts() - old.puts()) / seconds,
-            KvTopMetrics.quantile(QUANTILE, old.requestBuckets(), scrape.requestBuckets()),
-            KvTopMetrics.quantile(QUANTILE, old.fsyncBuckets(), scrape.fsyncBuckets()),
-            scrape.watchers(),
-            scrape.slowWatchers(),
-            scrape.pendingEvents());
+            new MemberStats.Activity(
+                (scrape.requests() - old.requests()) / seconds,
+                (scrape.puts() - old.puts()) / seconds,
+                KvTopMetrics.quantile(QUANTILE, old.requestBuckets(), scrape.requestBuckets()),
+                KvTopMetrics.quantile(QUANTILE, old.fsyncBuckets(), scrape.fsyncBuckets())),
+            new MemberStats.Watches(
+                scrape.watchers(), scrape.slowWatchers(), scrape.pendingEvents()));
     return new KvTopRow(name, stats, List.copyOf(status.getErrorsList()));
   }
 }

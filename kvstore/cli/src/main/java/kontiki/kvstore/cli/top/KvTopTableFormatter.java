@@ -44,18 +44,18 @@ final class KvTopTableFormatter {
     return List.of(
         member.name(),
         status.role().equals("leader") ? "*leader" : status.role(),
-        Long.toString(status.term()),
-        Long.toString(status.index()),
-        Long.toString(status.lag()),
+        Long.toString(status.raft().term()),
+        Long.toString(status.raft().index()),
+        Long.toString(status.raft().lag()),
         GoFormat.bytes(status.size()),
         GoFormat.bytes(status.sizeInUse()),
-        rate(status.requests()),
-        rate(status.puts()),
-        time(status.p99()),
-        time(status.syncP99()),
-        Long.toString(status.watchers()),
-        Long.toString(status.slowWatchers()),
-        Long.toString(status.pendingEvents()));
+        rate(status.activity().requests()),
+        rate(status.activity().puts()),
+        time(status.activity().p99()),
+        time(status.activity().syncP99()),
+        Long.toString(status.watches().watchers()),
+        Long.toString(status.watches().slowWatchers()),
+        Long.toString(status.watches().pendingEvents()));
   }
 
   private static String rate(double perSecond) {

@@ -58,7 +58,7 @@ record CsiDriverPolicy(
 
   /** Returns whether the kubelet applies the pod's fsGroup to the volume. */
   boolean appliesFsGroup(CsiVolumeSpec volume) {
-    return !volume.readOnly()
+    return !volume.use().readOnly()
         && !volume.block()
         && switch (fsGroupPolicy) {
           case "None" -> false;

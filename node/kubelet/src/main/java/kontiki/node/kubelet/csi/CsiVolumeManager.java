@@ -225,7 +225,7 @@ public final class CsiVolumeManager {
                 .setTargetPath(driver.path(paths.target()))
                 .setVolumeCapability(
                     CsiRequestFields.capability(volume, capabilities, request.group))
-                .setReadonly(volume.readOnly())
+                .setReadonly(volume.use().readOnly())
                 .putAllPublishContext(publishContext)
                 .putAllSecrets(secrets)
                 .putAllVolumeContext(context)
@@ -279,9 +279,10 @@ public final class CsiVolumeManager {
     if (!volume.isEphemeral()
         && driver.service().capabilities().contains(Type.EXPAND_VOLUME)
         && (isNodeDisk
-            || deps.objects.needsExpansion(namespace, volume.claim(), volume.capacityBytes()))) {
+            || deps.objects.needsExpansion(
+                namespace, volume.use().claim(), volume.capacityBytes()))) {
       Set<Type> capabilities = driver.service().capabilities();
-      if (!isNodeDisk && !deps.objects.beginExpansion(namespace, volume.claim())) {
+      if (!isNodeDisk && !deps.objects.beginExpansion(namespace, volume.use().claim())) {
         return;
       }
       try (var _ = operationLock.lock(volume.uniqueName())) {
@@ -299,7 +300,7 @@ public final class CsiVolumeManager {
                     .build());
       } catch (CsiException failure) {
         if (!isNodeDisk) {
-          deps.objects.markExpansionFailed(namespace, volume.claim(), failure);
+          deps.objects.markExpansionFailed(namespace, volume.use().claim(), failure);
         }
         if (isNodeDisk || !failure.isFailedPrecondition()) {
           throw failure;
@@ -307,7 +308,7 @@ public final class CsiVolumeManager {
         return; // The pod can use the volume at its old size.
       }
       if (!isNodeDisk) {
-        deps.objects.markExpanded(namespace, volume.claim(), volume.capacity());
+        deps.objects.markExpanded(namespace, volume.use().claim(), volume.capacity());
         LOG.info("volume={} event=expanded capacity={}", volume.name(), volume.capacity());
       }
     }

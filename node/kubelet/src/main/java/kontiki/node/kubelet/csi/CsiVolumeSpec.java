@@ -20,22 +20,25 @@ import kontiki.orchestrator.objects.volume.VolumeAttachments;
  *
  * @param handle the driver's volume ID
  * @param name the name of the volume's directory
- * @param volume the volume's name in the pod spec
- * @param claim the PVC name; empty for an inline ephemeral volume
  * @param capacity the capacity of the PV; empty if there is none
  */
 public record CsiVolumeSpec(
     String driver,
     String handle,
     String name,
-    String volume,
-    String claim,
+    PodUse use,
     boolean block,
-    boolean readOnly,
     MountSettings mountSettings,
     Map<String, String> attributes,
     Secrets secrets,
     String capacity) {
+  /**
+   * How the pod refers to the volume.
+   *
+   * @param volume the volume's name in the pod spec
+   * @param claim the PVC name; empty for an inline ephemeral volume
+   */
+  public record PodUse(String volume, String claim, boolean readOnly) {}
 
   /** How the volume is mounted. */
   record MountSettings(String fsType, List<String> options, List<String> accessModes) {}
@@ -55,10 +58,8 @@ public record CsiVolumeSpec(
         csi.getDriver(),
         csi.getVolumeHandle(),
         volume.getMetadata().getName(),
-        podVolume.getName(),
-        claim,
+        new PodUse(podVolume.getName(), claim, PodSpecDefaults.isReadOnlyPvc(podVolume)),
         "Block".equals(spec.getVolumeMode()),
-        PodSpecDefaults.isReadOnlyPvc(podVolume),
         new MountSettings(
             Objects.requireNonNullElse(csi.getFsType(), ""),
             spec.getMountOptions(),
@@ -78,10 +79,8 @@ public record CsiVolumeSpec(
         csi.getDriver(),
         "csi-" + Sha256.hex(pod.getMetadata().getUid() + podVolume.getName()),
         podVolume.getName(),
-        podVolume.getName(),
-        "",
+        new PodUse(podVolume.getName(), "", Boolean.TRUE.equals(csi.getReadOnly())),
         false,
-        Boolean.TRUE.equals(csi.getReadOnly()),
         new MountSettings(Objects.requireNonNullElse(csi.getFsType(), ""), List.of(), List.of()),
         csi.getVolumeAttributes(),
         new Secrets(
@@ -97,21 +96,11 @@ public record CsiVolumeSpec(
     options.add(option);
     var settings = new MountSettings(mountSettings.fsType(), options, mountSettings.accessModes());
     return new CsiVolumeSpec(
-        driver,
-        handle,
-        name,
-        volume,
-        claim,
-        block,
-        readOnly,
-        settings,
-        attributes,
-        secrets,
-        capacity);
+        driver, handle, name, use, block, settings, attributes, secrets, capacity);
   }
 
   boolean isEphemeral() {
-    return claim.isEmpty();
+    return use.claim().isEmpty();
   }
 
   /** Returns the name that identifies the volume in the node status. */
@@ -146,9 +135,9 @@ public record CsiVolumeSpec(
             CsiVolumeData.ATTACHMENT,
             attachment,
             CsiVolumeData.CLAIM,
-            claim,
+            use.claim(),
             CsiVolumeData.VOLUME,
-            volume,
+            use.volume(),
             "specVolID",
             name,
             "nodeName",

@@ -70,7 +70,7 @@ record SeLinuxMountContext(Path root) {
     Set<String> labels = new TreeSet<>();
     for (Container container : PodSpecContainers.all(pod)) {
       if (container.getVolumeMounts().stream()
-          .anyMatch(one -> one.getName().equals(volume.volume()))) {
+          .anyMatch(one -> one.getName().equals(volume.use().volume()))) {
         SELinuxOptions own = PodSpecDefaults.securityContext(container).getSeLinuxOptions();
         labels.add(fileLabel(own != null ? own : shared.getSeLinuxOptions()));
       }

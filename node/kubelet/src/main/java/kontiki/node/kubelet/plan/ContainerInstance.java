@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * One instance of a container as the runtime reports it. A restart creates a new instance with the
  * next attempt number.
  *
- * @param specHash the hash of the spec that it was created from, see {@link ContainerSpecHash}
  * @param terminationMessagePath the host path of its termination message file, or null if it has
  *     none
  * @param user the identity of its first process, or null if the runtime does not report it
@@ -19,17 +18,24 @@ public record ContainerInstance(
     String name,
     int attempt,
     State state,
-    Instant createdAt,
-    @Nullable Instant startedAt,
-    @Nullable Instant finishedAt,
-    int exitCode,
-    String reason,
-    String message,
-    String image,
-    String imageId,
-    String specHash,
+    Times times,
+    Exit exit,
+    Source source,
     @Nullable String terminationMessagePath,
     @Nullable ContainerUser user) {
+  /** When it was created, and when it started and finished, if it has. */
+  public record Times(
+      Instant createdAt, @Nullable Instant startedAt, @Nullable Instant finishedAt) {}
+
+  /** How it ended. Without an exit, the code is 0. */
+  public record Exit(int code, String reason, String message) {}
+
+  /**
+   * What it was created from.
+   *
+   * @param specHash the hash of the spec that it was created from, see {@link ContainerSpecHash}
+   */
+  public record Source(String image, String imageId, String specHash) {}
 
   /** The CRI container state. */
   public enum State {
@@ -48,12 +54,12 @@ public record ContainerInstance(
   }
 
   public boolean succeeded() {
-    return exited() && exitCode == 0;
+    return exited() && exit.code() == 0;
   }
 
   /** Returns the finish time, or the creation time if the runtime has lost it. */
   public Instant exitTime() {
-    return finishedAt == null ? createdAt : finishedAt;
+    return times.finishedAt() == null ? times.createdAt() : times.finishedAt();
   }
 
   ContainerInstance asCreated() {
@@ -63,15 +69,9 @@ public record ContainerInstance(
         name,
         attempt,
         State.CREATED,
-        createdAt,
-        null,
-        null,
-        exitCode,
-        reason,
-        message,
-        image,
-        imageId,
-        specHash,
+        new Times(times.createdAt(), null, null),
+        exit,
+        source,
         terminationMessagePath,
         user);
   }

@@ -75,8 +75,11 @@ final class ContainerStatusGenerator {
     ContainerStatusBuilder status =
         new ContainerStatusBuilder()
             .withName(name)
-            .withImage(run == null || run.image().isEmpty() ? container.getImage() : run.image())
-            .withImageID(run == null ? "" : run.imageId())
+            .withImage(
+                run == null || run.source().image().isEmpty()
+                    ? container.getImage()
+                    : run.source().image())
+            .withImageID(run == null ? "" : run.source().imageId())
             .withRestartCount(run == null ? 0 : run.attempt())
             .withStarted(started)
             .withReady(ready)
@@ -124,7 +127,7 @@ final class ContainerStatusGenerator {
         !RestartRules.neverRestarts(inputs.pod().getSpec()) || (sandbox != null && sandbox.ready());
     boolean restarting = canRun && inputs.runs().restarting().contains(run.id());
     return !inputs.stopping()
-        && (restarting || inputs.runs().isReset(run) || (held && restarts.test(run.exitCode())));
+        && (restarting || inputs.runs().isReset(run) || (held && restarts.test(run.exit().code())));
   }
 
   private ContainerState state(String name, @Nullable ContainerInstance run, String defaultReason) {
@@ -135,7 +138,7 @@ final class ContainerStatusGenerator {
       case RUNNING ->
           new ContainerStateBuilder()
               .withNewRunning()
-              .withStartedAt(time(run.startedAt()))
+              .withStartedAt(time(run.times().startedAt()))
               .endRunning()
               .build();
       case EXITED -> terminated(run);
@@ -173,28 +176,30 @@ final class ContainerStatusGenerator {
   private ContainerState terminated(ContainerInstance run) {
     String terminationMessage = inputs.terminationMessages().getOrDefault(run.id(), "");
     String message = terminationMessage.isEmpty() ? runtimeMessage(run) : terminationMessage;
-    String reason = run.reason();
+    String reason = run.exit().reason();
     if (reason.isEmpty()) {
-      reason = run.exitCode() == 0 ? "Completed" : "Error";
+      reason = run.exit().code() == 0 ? "Completed" : "Error";
     }
     return new ContainerStateBuilder()
         .withNewTerminated()
         .withContainerID(runtime + "://" + run.id())
-        .withExitCode(run.exitCode())
+        .withExitCode(run.exit().code())
         .withReason(reason)
         .withMessage(message.isEmpty() ? null : message)
-        .withStartedAt(time(Objects.requireNonNullElse(run.startedAt(), Instant.EPOCH)))
-        .withFinishedAt(time(run.finishedAt()))
+        .withStartedAt(time(Objects.requireNonNullElse(run.times().startedAt(), Instant.EPOCH)))
+        .withFinishedAt(time(run.times().finishedAt()))
         .endTerminated()
         .build();
   }
 
   private String runtimeMessage(ContainerInstance run) {
     Container container =
-        run.message().isEmpty()
+        run.exit().message().isEmpty()
             ? null
             : PodSpecContainers.named(inputs.pod().getSpec(), run.name());
-    return container == null ? run.message() : StartErrorRedactor.redact(run.message(), container);
+    return container == null
+        ? run.exit().message()
+        : StartErrorRedactor.redact(run.exit().message(), container);
   }
 
   private @Nullable ContainerInstance previous(ContainerInstance run) {

@@ -195,7 +195,7 @@ public final class PodActionPlanner {
 
   private boolean killIfNeeded(Container container, ContainerInstance run, boolean restarts) {
     String name = container.getName();
-    if (!run.specHash().equals(ContainerSpecHash.of(container))) {
+    if (!run.source().specHash().equals(ContainerSpecHash.of(container))) {
       kills.add(
           new PodActions.Kill(
               run.id(),
@@ -231,7 +231,7 @@ public final class PodActionPlanner {
     return run != null
         && run.exited()
         && !input.runs.isReset(run)
-        && RestartRules.failsPod(input.spec, init, run.exitCode());
+        && RestartRules.failsPod(input.spec, init, run.exit().code());
   }
 
   private boolean shouldRun(Container container, @Nullable ContainerInstance newest) {
@@ -241,7 +241,7 @@ public final class PodActionPlanner {
         || input.runs.restarting().contains(newest.id())) {
       return true;
     }
-    return RestartRules.restarts(input.spec, container, newest.exitCode());
+    return RestartRules.restarts(input.spec, container, newest.exit().code());
   }
 
   private void planStart(Container container, @Nullable ContainerInstance inSandbox) {
@@ -252,9 +252,9 @@ public final class PodActionPlanner {
         inSandbox == null && newest != null && !newest.succeeded() ? newest : inSandbox;
     if (newest != null && input.runs.isReset(newest)) {
       // Only a container that can have caused the restart of all backs off.
-      previous = RestartRules.restartsAll(container, newest.exitCode()) ? newest : null;
+      previous = RestartRules.restartsAll(container, newest.exit().code()) ? newest : null;
     }
-    if (previous != null && !previous.specHash().equals(ContainerSpecHash.of(container))) {
+    if (previous != null && !previous.source().specHash().equals(ContainerSpecHash.of(container))) {
       // A changed spec resets the backoff.
       crashLoops.remove(name);
     } else if (previous != null && previous.exited()) {

@@ -32,7 +32,7 @@ public record PodRuntimeState(
         containers.stream()
             .sorted(
                 Comparator.comparing(ContainerInstance::attempt)
-                    .thenComparing(ContainerInstance::createdAt)
+                    .thenComparing(each -> each.times().createdAt())
                     .reversed())
             .toList();
   }

@@ -84,7 +84,7 @@ public final class RestartRules {
                   ContainerInstance run = runs.newestIn(sandbox.id(), one.getName());
                   return run != null
                       && run.exited()
-                      && restartsAll(one, run.exitCode())
+                      && restartsAll(one, run.exit().code())
                       && !(isSidecar(spec, one) && stoppedWithPod(spec, runs, sandbox, run));
                 });
     return triggered
@@ -107,15 +107,16 @@ public final class RestartRules {
    */
   private static boolean stoppedWithPod(
       PodSpec spec, PodRuntimeState runs, SandboxInstance sandbox, ContainerInstance sidecar) {
-    Instant exitedAt = Objects.requireNonNullElse(sidecar.finishedAt(), Instant.MAX);
+    Instant exitedAt = Objects.requireNonNullElse(sidecar.times().finishedAt(), Instant.MAX);
     Function<Container, Optional<ContainerInstance>> finalRun =
         one ->
             Optional.ofNullable(runs.newest(one.getName()))
                 .filter(run ->
                     !runs.reset().contains(run.id()) && !runs.restarting().contains(run.id()))
-                .filter(run -> run.exited() && !restarts(spec, one, run.exitCode()))
+                .filter(run -> run.exited() && !restarts(spec, one, run.exit().code()))
                 .filter(run ->
-                    !Objects.requireNonNullElse(run.finishedAt(), Instant.MIN).isAfter(exitedAt));
+                    !Objects.requireNonNullElse(run.times().finishedAt(), Instant.MIN)
+                        .isAfter(exitedAt));
     return !sandbox.ready()
         || spec.getContainers().stream().map(finalRun).allMatch(Optional::isPresent)
         || spec.getInitContainers().stream()

@@ -45,7 +45,7 @@ final class TerminationMessageReader {
       boolean fallBack =
           container != null
               && "FallbackToLogsOnError".equals(container.getTerminationMessagePolicy());
-      if (message.isEmpty() && run.exitCode() != 0 && fallBack) {
+      if (message.isEmpty() && run.exit().code() != 0 && fallBack) {
         message = readLogTail(pod.getMetadata(), run);
       }
       if (!message.isEmpty()) {

@@ -190,7 +190,8 @@ public final class PodProbeManager implements AutoCloseable {
 
   /** Probes until the container stops or, for a startup probe, until a threshold is reached. */
   private void loop(Key key, Probe probe, ProbeAndHookRunner.Target target, ContainerInstance run) {
-    Instant startedAt = run.startedAt() == null ? run.createdAt() : run.startedAt();
+    Instant startedAt =
+        run.times().startedAt() == null ? run.times().createdAt() : run.times().startedAt();
     Duration period =
         Duration.ofSeconds(Math.max(1, requireNonNullElse(probe.getPeriodSeconds(), 10)));
     // The start is in the future if the clock was set back.

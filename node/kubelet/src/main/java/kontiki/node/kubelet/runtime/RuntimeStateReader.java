@@ -152,15 +152,15 @@ public final class RuntimeStateReader {
           case CONTAINER_EXITED -> ContainerInstance.State.EXITED;
           case CONTAINER_UNKNOWN, UNRECOGNIZED -> ContainerInstance.State.UNKNOWN;
         },
-        Instant.EPOCH.plusNanos(container.getCreatedAt()),
-        status.getStartedAt() == 0 ? null : Instant.EPOCH.plusNanos(status.getStartedAt()),
-        status.getFinishedAt() == 0 ? null : Instant.EPOCH.plusNanos(status.getFinishedAt()),
-        status.getExitCode(),
-        status.getReason(),
-        status.getMessage(),
-        annotations.getOrDefault(CriLabels.IMAGE, status.getImage().getImage()),
-        status.getImageRef(),
-        annotations.getOrDefault(CriLabels.HASH, ""),
+        new ContainerInstance.Times(
+            Instant.EPOCH.plusNanos(container.getCreatedAt()),
+            status.getStartedAt() == 0 ? null : Instant.EPOCH.plusNanos(status.getStartedAt()),
+            status.getFinishedAt() == 0 ? null : Instant.EPOCH.plusNanos(status.getFinishedAt())),
+        new ContainerInstance.Exit(status.getExitCode(), status.getReason(), status.getMessage()),
+        new ContainerInstance.Source(
+            annotations.getOrDefault(CriLabels.IMAGE, status.getImage().getImage()),
+            status.getImageRef(),
+            annotations.getOrDefault(CriLabels.HASH, "")),
         annotations.get(CriLabels.TERMINATION_FILE),
         status.getUser().hasLinux()
             ? new ContainerUserBuilder()

@@ -291,15 +291,13 @@ class PodActionPlannerTest {
             name,
             attempt,
             state,
-            NOW.minusSeconds(50),
-            NOW.minusSeconds(49),
-            state == ContainerInstance.State.EXITED ? NOW.minusSeconds(1) : null,
-            exitCode,
-            "",
-            "",
-            "image",
-            "sha256:1",
-            ContainerSpecHash.of(container(name)),
+            new ContainerInstance.Times(
+                NOW.minusSeconds(50),
+                NOW.minusSeconds(49),
+                state == ContainerInstance.State.EXITED ? NOW.minusSeconds(1) : null),
+            new ContainerInstance.Exit(exitCode, "", ""),
+            new ContainerInstance.Source(
+                "image", "sha256:1", ContainerSpecHash.of(container(name))),
             null,
             null);
     containers.add(run);

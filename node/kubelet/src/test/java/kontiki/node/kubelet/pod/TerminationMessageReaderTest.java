@@ -27,15 +27,9 @@ class TerminationMessageReaderTest {
             "c",
             0,
             ContainerInstance.State.EXITED,
-            Instant.EPOCH,
-            Instant.EPOCH,
-            Instant.EPOCH,
-            1,
-            "",
-            "",
-            "image",
-            "sha256:1",
-            "",
+            new ContainerInstance.Times(Instant.EPOCH, Instant.EPOCH, Instant.EPOCH),
+            new ContainerInstance.Exit(1, "", ""),
+            new ContainerInstance.Source("image", "sha256:1", ""),
             file.toString(),
             null);
     Pod pod = new PodBuilder().withNewMetadata().endMetadata().withNewSpec().endSpec().build();

@@ -173,15 +173,9 @@ class PodProbeManagerTest {
                     name,
                     0,
                     ContainerInstance.State.RUNNING,
-                    Instant.EPOCH,
-                    Instant.EPOCH,
-                    null,
-                    0,
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
+                    new ContainerInstance.Times(Instant.EPOCH, Instant.EPOCH, null),
+                    new ContainerInstance.Exit(0, "", ""),
+                    new ContainerInstance.Source("", "", ""),
                     null,
                     null))
             .toList();

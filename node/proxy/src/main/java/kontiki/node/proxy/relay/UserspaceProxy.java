@@ -107,7 +107,7 @@ public final class UserspaceProxy implements ServiceProxyModeBackend {
       }
       relays.put(name, relay);
     }
-    relay.update(endpoints, service.affinitySeconds());
+    relay.update(endpoints, service.policy().affinitySeconds());
     return Optional.of(new ServiceEndpoint(address, relay.port(), true, true, true, false));
   }
 

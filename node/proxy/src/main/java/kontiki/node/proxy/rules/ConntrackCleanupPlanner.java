@@ -138,7 +138,7 @@ public final class ConntrackCleanupPlanner {
 
   /** Returns every endpoint that can receive traffic. */
   private static List<ServiceEndpoint> usedEndpoints(ServicePortInfo service) {
-    return service.internalLocal() || service.externalLocal()
+    return service.policy().internalLocal() || service.policy().externalLocal()
         ? Stream.concat(service.clusterEndpoints().stream(), service.localEndpoints().stream())
             .toList()
         : service.clusterEndpoints();
@@ -156,8 +156,9 @@ public final class ConntrackCleanupPlanner {
     Function<String, List<String>> at =
         address ->
             List.of("--orig-dst", address, "--orig-port-dst", Integer.toString(service.port()));
-    boolean isLocal = service.externalLocal();
-    Route internal = new Route(service.internalLocal(), List.of(), service.internalEndpoints());
+    boolean isLocal = service.policy().externalLocal();
+    Route internal =
+        new Route(service.policy().internalLocal(), List.of(), service.internalEndpoints());
     Route external =
         new Route(
             isLocal, List.of(), isLocal ? usedEndpoints(service) : service.clusterEndpoints());

@@ -179,11 +179,11 @@ public final class IptablesRules {
           name(EntryChain.INTERNAL, service),
           List.of(
               "! -s " + cidrs.cluster() + " -j " + MARK,
-              service.internalLocal() ? local : cluster));
+              service.policy().internalLocal() ? local : cluster));
     }
     if (plan.has(EntryChain.EXTERNAL) || plan.has(EntryChain.FIREWALL)) {
       List<String> rules = new ArrayList<>();
-      if (service.externalLocal()) {
+      if (service.policy().externalLocal()) {
         // externalTrafficPolicy does not apply to traffic from pods or from the node itself.
         rules.add("-s " + cidrs.cluster() + " " + cluster);
         rules.add(LOCAL_SOURCE + "-j " + MARK);
@@ -209,12 +209,12 @@ public final class IptablesRules {
   private static List<String> balancingRules(
       ServicePortInfo service, List<ServiceEndpoint> endpoints) {
     List<String> rules = new ArrayList<>();
-    if (service.affinitySeconds() > 0) {
+    if (service.policy().affinitySeconds() > 0) {
       for (ServiceEndpoint endpoint : endpoints) {
         String chain = name(service, endpoint);
         rules.add(
             "-m recent --name %s --rcheck --seconds %d --reap -g %s"
-                .formatted(chain, service.affinitySeconds(), chain));
+                .formatted(chain, service.policy().affinitySeconds(), chain));
       }
     }
     for (int i = 0; i < endpoints.size(); i++) {
@@ -232,7 +232,7 @@ public final class IptablesRules {
   private void addEndpoint(ServicePortInfo service, ServiceEndpoint endpoint) {
     String chain = name(service, endpoint);
     String affinityMatch =
-        service.affinitySeconds() > 0 ? "-m recent --name " + chain + " --set " : "";
+        service.policy().affinitySeconds() > 0 ? "-m recent --name " + chain + " --set " : "";
     nat.put(
         chain,
         List.of(

@@ -101,7 +101,7 @@ public record IpvsProxy(
         serverName(service, isLocal),
         new IpvsVirtualServers.Server(
             scheduler,
-            service.affinitySeconds(),
+            service.policy().affinitySeconds(),
             endpoints.stream()
                 .map(one -> IpAddresses.withPort(one.address(), one.port()))
                 .toList()));

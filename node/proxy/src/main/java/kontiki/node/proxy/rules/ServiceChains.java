@@ -75,9 +75,9 @@ final class ServiceChains {
     boolean isExternal = plan.has(EntryChain.EXTERNAL) || plan.has(EntryChain.FIREWALL);
     boolean isInternal = plan.has(EntryChain.INTERNAL);
     boolean usesLocal =
-        isInternal && service.internalLocal()
-            || isExternal && service.externalLocal() && !plan.local().isEmpty();
-    boolean usesCluster = isExternal || isInternal && !service.internalLocal();
+        isInternal && service.policy().internalLocal()
+            || isExternal && service.policy().externalLocal() && !plan.local().isEmpty();
+    boolean usesCluster = isExternal || isInternal && !service.policy().internalLocal();
     Set<ServiceEndpoint> used = new LinkedHashSet<>();
     if (usesCluster) {
       put(name("cluster", service), balancingRules(service, plan.cluster()));
@@ -92,7 +92,7 @@ final class ServiceChains {
       put(
           name(EntryChain.INTERNAL, service),
           ip + " saddr != " + clusterCidr + " jump mark-it;",
-          "goto " + name(service.internalLocal() ? "local" : "cluster", service) + ";");
+          "goto " + name(service.policy().internalLocal() ? "local" : "cluster", service) + ";");
     }
     if (isExternal) {
       put(name(EntryChain.EXTERNAL, service), externalRules(service, !plan.local().isEmpty()));
@@ -122,7 +122,7 @@ final class ServiceChains {
 
   private String[] externalRules(ServicePortInfo service, boolean hasLocalEndpoints) {
     String cluster = name("cluster", service);
-    if (!service.externalLocal()) {
+    if (!service.policy().externalLocal()) {
       return new String[] {"jump mark-it;", "goto " + cluster + ";"};
     }
     List<String> rules = new ArrayList<>();
@@ -138,7 +138,7 @@ final class ServiceChains {
 
   private String[] balancingRules(ServicePortInfo service, List<ServiceEndpoint> endpoints) {
     List<String> rules = new ArrayList<>();
-    if (service.affinitySeconds() > 0) {
+    if (service.policy().affinitySeconds() > 0) {
       for (ServiceEndpoint endpoint : endpoints) {
         String set = name(AFFINITY, service, endpoint);
         rules.add(ip + " saddr @" + set + " goto " + name("endpoint", service, endpoint) + ";");
@@ -160,12 +160,13 @@ final class ServiceChains {
   private void addEndpoint(ServicePortInfo service, ServiceEndpoint endpoint) {
     List<String> rules = new ArrayList<>();
     rules.add(ip + " saddr " + endpoint.address() + " jump mark-it;");
-    if (service.affinitySeconds() > 0) {
+    if (service.policy().affinitySeconds() > 0) {
       String set = name(AFFINITY, service, endpoint);
       sets.put(
           set,
           "type %s; flags dynamic,timeout; size %s; timeout %ss;"
-              .formatted(family.addressType(), MAX_AFFINITY_CLIENTS, service.affinitySeconds()));
+              .formatted(
+                  family.addressType(), MAX_AFFINITY_CLIENTS, service.policy().affinitySeconds()));
       rules.add("update @" + set + " { " + ip + " saddr };");
     }
     String target = IpAddresses.withPort(endpoint.address(), endpoint.port());
@@ -181,7 +182,7 @@ final class ServiceChains {
   private static String name(String kind, ServicePortInfo service, ServiceEndpoint endpoint) {
     // nftables does not allow colons in names.
     String rest = "/" + endpoint.address().replace(':', '-') + "/" + endpoint.port();
-    String timeout = kind.equals(AFFINITY) ? "/" + service.affinitySeconds() : "";
+    String timeout = kind.equals(AFFINITY) ? "/" + service.policy().affinitySeconds() : "";
     return boundedName(kind, service.id(), rest + timeout);
   }
 

@@ -63,7 +63,7 @@ public record ServiceForwarding(
   }
 
   private static ServiceForwarding external(ServicePlan plan, Origin origin) {
-    boolean isLocal = plan.service().externalLocal();
+    boolean isLocal = plan.service().policy().externalLocal();
     if (!isLocal || origin != Origin.EXTERNAL) {
       return new ServiceForwarding(
           Outcome.FORWARDED, plan.cluster(), !isLocal || origin != Origin.POD);

@@ -96,12 +96,12 @@ final class ServiceNftEntries {
 
   /** Returns whether a random selection is all that is needed to find the endpoint. */
   private boolean isSimple(ServicePlan plan, Frontend frontend, EntryChain entryChain) {
-    if (plan.service().affinitySeconds() > 0) {
+    if (plan.service().policy().affinitySeconds() > 0) {
       return false;
     }
     return switch (entryChain) {
       case INTERNAL -> frontend.address().filter(serviceCidr::contains).isPresent();
-      case EXTERNAL -> !plan.service().externalLocal();
+      case EXTERNAL -> !plan.service().policy().externalLocal();
       case FIREWALL -> false;
     };
   }

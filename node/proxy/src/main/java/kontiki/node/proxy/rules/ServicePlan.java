@@ -61,7 +61,7 @@ public record ServicePlan(
     List<ServiceEndpoint> cluster = service.clusterEndpoints();
     List<ServiceEndpoint> local = service.localEndpoints();
     List<Frontend> frontends = new ArrayList<>();
-    boolean hasEndpoints = !(service.internalLocal() ? local : cluster).isEmpty();
+    boolean hasEndpoints = !(service.policy().internalLocal() ? local : cluster).isEmpty();
     for (String address : service.clusterAddresses()) {
       frontends.add(
           new Frontend(
@@ -70,7 +70,8 @@ public record ServicePlan(
               hasEndpoints ? Optional.of(EntryChain.INTERNAL) : Optional.empty(),
               hasEndpoints ? Optional.empty() : denyAction(cluster)));
     }
-    boolean mayLackEndpoints = cluster.isEmpty() || service.externalLocal() && local.isEmpty();
+    boolean mayLackEndpoints =
+        cluster.isEmpty() || service.policy().externalLocal() && local.isEmpty();
     Optional<DenyAction> fallback = mayLackEndpoints ? denyAction(cluster) : Optional.empty();
     Optional<EntryChain> external =
         cluster.isEmpty() ? Optional.empty() : Optional.of(EntryChain.EXTERNAL);
@@ -118,7 +119,7 @@ public record ServicePlan(
 
   /** Returns the endpoints for {@link EntryChain#INTERNAL}. */
   List<ServiceEndpoint> internal() {
-    return service.internalLocal() ? local : cluster;
+    return service.policy().internalLocal() ? local : cluster;
   }
 
   boolean has(EntryChain entryChain) {

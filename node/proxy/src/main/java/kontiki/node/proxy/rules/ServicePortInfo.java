@@ -17,9 +17,6 @@ import kontiki.orchestrator.objects.network.UserText;
  * @param clusterAddresses the ClusterIPs
  * @param externalAddresses the externalIPs, which any client may use
  * @param nodePort 0 if there is none
- * @param internalLocal whether internalTrafficPolicy is Local
- * @param externalLocal whether externalTrafficPolicy is Local
- * @param affinitySeconds the session affinity timeout; 0 disables affinity
  */
 public record ServicePortInfo(
     String id,
@@ -29,10 +26,16 @@ public record ServicePortInfo(
     LoadBalancerInfo loadBalancer,
     int port,
     int nodePort,
-    boolean internalLocal,
-    boolean externalLocal,
-    int affinitySeconds,
+    TrafficPolicy policy,
     List<ServiceEndpoint> endpoints) {
+  /**
+   * Which endpoints get the traffic of a client.
+   *
+   * @param internalLocal whether internalTrafficPolicy is Local
+   * @param externalLocal whether externalTrafficPolicy is Local
+   * @param affinitySeconds the session affinity timeout; 0 disables affinity
+   */
+  public record TrafficPolicy(boolean internalLocal, boolean externalLocal, int affinitySeconds) {}
 
   private static final Comparator<ServiceEndpoint> ORDER =
       Comparator.comparing(ServiceEndpoint::address).thenComparing(ServiceEndpoint::port);
@@ -68,9 +71,7 @@ public record ServicePortInfo(
             loadBalancer.sourceRanges()),
         port,
         nodePort,
-        internalLocal,
-        externalLocal,
-        affinitySeconds,
+        policy,
         endpoints);
   }
 
@@ -84,9 +85,7 @@ public record ServicePortInfo(
         loadBalancer,
         port,
         nodePort,
-        internalLocal,
-        externalLocal,
-        0,
+        new TrafficPolicy(policy.internalLocal(), policy.externalLocal(), 0),
         endpoints);
   }
 
@@ -102,7 +101,7 @@ public record ServicePortInfo(
 
   /** Returns the endpoints for connections to the ClusterIP. */
   public List<ServiceEndpoint> internalEndpoints() {
-    return internalLocal ? localEndpoints() : clusterEndpoints();
+    return policy.internalLocal() ? localEndpoints() : clusterEndpoints();
   }
 
   /** Returns the ready endpoints, or else the terminating ones that still serve (KEP-1669). */

@@ -107,9 +107,7 @@ class DnsPacketTest {
         LoadBalancerInfo.NONE,
         53,
         0,
-        false,
-        false,
-        0,
+        new ServicePortInfo.TrafficPolicy(false, false, 0),
         List.of(endpoints));
   }
 

@@ -106,9 +106,7 @@ class DualStackPacketTest {
             LoadBalancerInfo.NONE,
             80,
             30080,
-            false,
-            false,
-            affinitySeconds,
+            new ServicePortInfo.TrafficPolicy(false, false, affinitySeconds),
             List.of(endpoints).stream().map(DualStackPacketTest::endpoint).toList()));
   }
 

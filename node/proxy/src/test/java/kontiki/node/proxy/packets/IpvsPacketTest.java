@@ -73,9 +73,7 @@ class IpvsPacketTest extends ServiceProxyContract {
             LoadBalancerInfo.NONE,
             80,
             0,
-            false,
-            false,
-            0,
+            new ServicePortInfo.TrafficPolicy(false, false, 0),
             List.of(B));
     proxy.apply(List.of(ServicePlan.of(service(0, A)), ServicePlan.of(other)));
     assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");

@@ -161,9 +161,7 @@ abstract class ServiceProxyContract extends ServiceProxyTestBase {
               LoadBalancerInfo.NONE,
               80,
               0,
-              false,
-              false,
-              0,
+              new ServicePortInfo.TrafficPolicy(false, false, 0),
               List.of(i % 2 == 0 ? A : B));
       apply(sticky, other);
     }
@@ -227,9 +225,7 @@ abstract class ServiceProxyContract extends ServiceProxyTestBase {
         LoadBalancerInfo.NONE,
         53,
         0,
-        false,
-        false,
-        0,
+        new ServicePortInfo.TrafficPolicy(false, false, 0),
         List.of(endpoint));
   }
 
@@ -308,9 +304,7 @@ abstract class ServiceProxyContract extends ServiceProxyTestBase {
             new LoadBalancerInfo(List.of("10.96.0.77"), List.of("10.244.1.2/32")),
             80,
             0,
-            false,
-            false,
-            0,
+            new ServicePortInfo.TrafficPolicy(false, false, 0),
             List.of(B));
     apply(service);
     assertThat(tcp(lab.podA, "10.96.0.77", 80)).startsWith("b ");

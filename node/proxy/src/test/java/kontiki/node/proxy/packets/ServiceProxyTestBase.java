@@ -130,9 +130,10 @@ abstract class ServiceProxyTestBase {
         new LoadBalancerInfo(ips(balancer.addresses()), ips(balancer.sourceRanges())),
         service.port(),
         service.nodePort(),
-        service.internalLocal(),
-        service.externalLocal(),
-        service.affinitySeconds(),
+        new ServicePortInfo.TrafficPolicy(
+            service.policy().internalLocal(),
+            service.policy().externalLocal(),
+            service.policy().affinitySeconds()),
         service.endpoints().stream()
             .map(one ->
                 new ServiceEndpoint(ip(one.address()), one.port(), one.local(), true, true, false))
@@ -173,9 +174,7 @@ abstract class ServiceProxyTestBase {
         LoadBalancerInfo.NONE,
         80,
         30080,
-        false,
-        false,
-        affinitySeconds,
+        new ServicePortInfo.TrafficPolicy(false, false, affinitySeconds),
         List.of(endpoints));
   }
 
@@ -188,9 +187,7 @@ abstract class ServiceProxyTestBase {
         LoadBalancerInfo.NONE,
         80,
         30080,
-        true,
-        true,
-        0,
+        new ServicePortInfo.TrafficPolicy(true, true, 0),
         List.of(endpoints));
   }
 

@@ -21,9 +21,7 @@ class ConntrackCleanupPlannerTest {
         LoadBalancerInfo.NONE,
         53,
         nodePort,
-        isLocal,
-        isLocal,
-        0,
+        new ServicePortInfo.TrafficPolicy(isLocal, isLocal, 0),
         List.of(POD));
   }
 

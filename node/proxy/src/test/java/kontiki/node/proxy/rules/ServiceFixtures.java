@@ -28,9 +28,7 @@ final class ServiceFixtures {
         LoadBalancerInfo.NONE,
         80,
         30080,
-        false,
-        false,
-        0,
+        new ServicePortInfo.TrafficPolicy(false, false, 0),
         List.of(endpoints));
   }
 
@@ -43,9 +41,7 @@ final class ServiceFixtures {
         LoadBalancerInfo.NONE,
         80,
         0,
-        false,
-        false,
-        seconds,
+        new ServicePortInfo.TrafficPolicy(false, false, seconds),
         List.of(endpoints));
   }
 
@@ -58,9 +54,7 @@ final class ServiceFixtures {
         new LoadBalancerInfo(List.of("192.0.2.7"), List.of("10.200.0.0/24")),
         80,
         30082,
-        true,
-        true,
-        0,
+        new ServicePortInfo.TrafficPolicy(true, true, 0),
         List.of(endpoints));
   }
 
@@ -73,9 +67,7 @@ final class ServiceFixtures {
         LoadBalancerInfo.NONE,
         53,
         30053,
-        false,
-        false,
-        0,
+        new ServicePortInfo.TrafficPolicy(false, false, 0),
         List.of(endpoints));
   }
 }

@@ -103,9 +103,8 @@ class ServiceNftTableBuilderTest {
             isLimited ? List.of("10.0.0.0/8") : List.of()),
         80,
         random.nextBoolean() ? 30000 + number : 0,
-        random.nextInt(5) == 0,
-        random.nextInt(3) == 0,
-        random.nextInt(4) == 0 ? 60 : 0,
+        new ServicePortInfo.TrafficPolicy(
+            random.nextInt(5) == 0, random.nextInt(3) == 0, random.nextInt(4) == 0 ? 60 : 0),
         List.of(endpoints));
   }
 
@@ -144,9 +143,7 @@ class ServiceNftTableBuilderTest {
                 LoadBalancerInfo.NONE,
                 80,
                 0,
-                false,
-                false,
-                0,
+                new ServicePortInfo.TrafficPolicy(false, false, 0),
                 List.of()))
         .hasMessageContaining("not a valid Service port name");
   }
@@ -163,9 +160,7 @@ class ServiceNftTableBuilderTest {
             LoadBalancerInfo.NONE,
             80,
             0,
-            false,
-            false,
-            60,
+            new ServicePortInfo.TrafficPolicy(false, false, 60),
             List.of(ready("10.244.1.2", true), ready("10.244.1.3", true)));
     NftRuleSet rules = rules(service);
     assertThat(rules.chains().keySet()).allMatch(name -> name.length() < 100);

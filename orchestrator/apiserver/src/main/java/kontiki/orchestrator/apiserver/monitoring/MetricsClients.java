@@ -25,11 +25,11 @@ final class MetricsClients implements AutoCloseable {
   }
 
   HttpsClient nodeComponents() {
-    return components("nodes", configuration.egress().cluster());
+    return components("nodes", configuration.outbound().egress().cluster());
   }
 
   private HttpsClient components(String name, EgressRoute route) {
-    var tls = required(configuration.metrics().tls(), "--metrics-client-certificate");
+    var tls = required(configuration.diagnostics().metrics().tls(), "--metrics-client-certificate");
     return client(
         name, route, () -> TlsIdentity.load(tls.certificate(), tls.privateKey(), tls.caFile()));
   }
@@ -44,8 +44,8 @@ final class MetricsClients implements AutoCloseable {
 
   /** Returns a client that other API servers accept as an authenticating proxy. */
   HttpsClient apiServers() {
-    var tls = required(configuration.frontProxy(), "--proxy-client-cert-file");
-    Path[] trusted = configuration.clientCaFiles().toArray(Path[]::new);
+    var tls = required(configuration.outbound().frontProxy(), "--proxy-client-cert-file");
+    Path[] trusted = configuration.serving().clientCaFiles().toArray(Path[]::new);
     return client(
         "apiservers",
         EgressRoute.DIRECT,

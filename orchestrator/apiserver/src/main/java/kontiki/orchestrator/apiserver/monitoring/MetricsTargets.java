@@ -20,8 +20,8 @@ public final class MetricsTargets implements AutoCloseable {
    */
   public MetricsTargets(
       ApiServerConfiguration configuration, ResourceRegistry registry, String advertised) {
-    this.settings = configuration.metrics();
-    int port = configuration.listen().getFirst().getPort();
+    this.settings = configuration.diagnostics().metrics();
+    int port = configuration.serving().listen().getFirst().getPort();
     this.directory =
         new MetricsTargetDirectory(
             registry, ControlPlaneTargets.of(IpAddresses.canonical(advertised), port, settings));

@@ -21,26 +21,33 @@ import org.jspecify.annotations.Nullable;
  * One webhook of a webhook configuration. Immutable.
  *
  * @param id the configuration's name and the webhook's index in it
- * @param equivalent whether the rules also match other versions of a resource
  * @param failsOpen whether the request is allowed if the call fails
  * @param reinvokeIfNeeded whether it is called again if the object is changed after it
  * @param supportsDryRun whether it has no side effects in a dry run
- * @param conditions the match conditions; null for none
  * @param reviewVersion the AdmissionReview version that it accepts
  */
 record AdmissionWebhook(
     String id,
     String name,
-    List<AdmissionRule> rules,
-    AdmissionSelectors selectors,
-    boolean equivalent,
+    Scope scope,
     boolean failsOpen,
     boolean reinvokeIfNeeded,
     boolean supportsDryRun,
     Duration timeout,
-    @Nullable Function<Variables, MatchConditions.Outcome> conditions,
     String reviewVersion,
     WebhookEndpoint target) {
+  /**
+   * The requests that a webhook gets.
+   *
+   * @param equivalent whether the rules also match other versions of a resource
+   * @param conditions the match conditions; null for none
+   */
+  record Scope(
+      List<AdmissionRule> rules,
+      AdmissionSelectors selectors,
+      boolean equivalent,
+      @Nullable Function<Variables, MatchConditions.Outcome> conditions) {}
+
   private static final long TIMEOUT_SECONDS = 10;
 
   /**
@@ -52,14 +59,15 @@ record AdmissionWebhook(
     return new AdmissionWebhook(
         id,
         tree.string("name", ""),
-        tree.objects("rules").stream().map(AdmissionRule::of).toList(),
-        AdmissionSelectors.of(tree),
-        !tree.string("matchPolicy", "").equals("Exact"),
+        new Scope(
+            tree.objects("rules").stream().map(AdmissionRule::of).toList(),
+            AdmissionSelectors.of(tree),
+            !tree.string("matchPolicy", "").equals("Exact"),
+            conditions(tree.string("name", ""), tree.objects("matchConditions"))),
         tree.string("failurePolicy", "").equals("Ignore"),
         tree.string("reinvocationPolicy", "").equals("IfNeeded"),
         effects.equals("None") || effects.equals("NoneOnDryRun"),
         Duration.ofSeconds(tree.integer("timeoutSeconds", TIMEOUT_SECONDS)),
-        conditions(tree.string("name", ""), tree.objects("matchConditions")),
         reviewVersion(tree.strings("admissionReviewVersions")),
         WebhookEndpoint.of(tree.objectOrEmpty("clientConfig")));
   }
@@ -72,14 +80,14 @@ record AdmissionWebhook(
    *     evaluated and the failure policy is Fail
    */
   @Nullable ResourceType match(AdmissionMatcher matcher, AdmissionRequest request) {
-    ResourceType versionedType = matcher.matchRules(rules, equivalent, request);
-    if (versionedType == null || !matcher.matches(selectors, request)) {
+    ResourceType versionedType = matcher.matchRules(scope.rules(), scope.equivalent(), request);
+    if (versionedType == null || !matcher.matches(scope.selectors(), request)) {
       return null;
     }
-    if (conditions == null) {
+    if (scope.conditions() == null) {
       return versionedType;
     }
-    return switch (conditions.apply(matcher.variables(request, versionedType))) {
+    return switch (scope.conditions().apply(matcher.variables(request, versionedType))) {
       case MatchConditions.Outcome.Matches matches -> versionedType;
       case MatchConditions.Outcome.DiffersIn differs -> null;
       case MatchConditions.Outcome.Failed failed -> {

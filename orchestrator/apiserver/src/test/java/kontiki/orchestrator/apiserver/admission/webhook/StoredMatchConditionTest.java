@@ -18,7 +18,7 @@ class StoredMatchConditionTest {
             .put("clientConfig", JsonObject.of("url", "https://127.0.0.1/check"))
             .put("matchConditions", JsonArray.copyOf(List.of(condition)));
 
-    assertThat(AdmissionWebhook.of("checks/0", stored).conditions().apply(_ -> null))
+    assertThat(AdmissionWebhook.of("checks/0", stored).scope().conditions().apply(_ -> null))
         .isInstanceOfSatisfying(
             MatchConditions.Outcome.Failed.class,
             failed -> assertThat(failed.message()).contains("check.example.com", "too complex"));
