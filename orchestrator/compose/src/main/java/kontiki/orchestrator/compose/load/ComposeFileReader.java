@@ -69,6 +69,10 @@ final class ComposeFileReader {
         model = ComposeMerger.merge(model, extended.without("include"), KeySchema.ROOT);
       }
     }
+    // Otherwise, --remove-orphans with a file that was saved empty would delete every service.
+    if (depth == 0 && model.without("version").entries().isEmpty()) {
+      throw model.error("the Compose file is empty: it needs at least 'services'");
+    }
     return model.update(
         "services",
         services -> services.map((_, service) -> resolveService(service, directory, variables)));

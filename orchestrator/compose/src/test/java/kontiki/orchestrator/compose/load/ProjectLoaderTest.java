@@ -42,6 +42,14 @@ class ProjectLoaderTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"", "# a comment", "{}", "version: '3'"})
+  void refusesAnEmptyFileAsDockerComposeDoes(String text) throws IOException {
+    Files.writeString(project.directory().resolve("compose.yaml"), text);
+    assertThatThrownBy(project::load)
+        .hasMessageContaining("compose.yaml:1: the Compose file is empty");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void readsFilesSavedOnWindows(String charset) throws IOException {
     Path sample = TestProject.SAMPLES.resolve("variables");
