@@ -193,7 +193,7 @@ public final class ModelDecoder {
       if (owner.kind == Kind.MAP) {
         return elementOf(owner);
       }
-      return owner.keepsUnknownFields() ? typeOf(Object.class) : null;
+      return owner.keepsUnknownFields() && in.peek() != 'n' ? typeOf(Object.class) : null;
     }
 
     private ModelType elementOf(ModelType collection) {
