@@ -101,7 +101,7 @@ public final class EmbeddedApiServer implements AutoCloseable {
             null,
             EgressSelector
                 .DIRECT), // A share of the test's heap would make results depend on its JVM
-                          // options.
+        // options.
         AdmissionSettings.DEFAULT.without(AdmissionSettings.NAMESPACE_LIMITS),
         ResourceCatalog.builtin(),
         new ApiServerConfiguration.Diagnostics(null, MetricsTargetSettings.NONE, null, null));
