@@ -96,12 +96,8 @@ public final class EmbeddedApiServer implements AutoCloseable {
                 MAX_REQUESTS_IN_FLIGHT, REQUEST_TIMEOUT, authentication, null)),
         new ApiServerConfiguration.ServiceRanges(
             ServiceCidr.parseAll("10.96.0.0/16"), new PortRange(30_000, 32_767)),
-        new ApiServerConfiguration.Outbound(
-            null,
-            null,
-            EgressSelector
-                .DIRECT), // A share of the test's heap would make results depend on its JVM
-        // options.
+        new ApiServerConfiguration.Outbound(null, null, EgressSelector.DIRECT),
+        // A share of the test's heap would make results depend on its JVM options.
         AdmissionSettings.DEFAULT.without(AdmissionSettings.NAMESPACE_LIMITS),
         ResourceCatalog.builtin(),
         new ApiServerConfiguration.Diagnostics(null, MetricsTargetSettings.NONE, null, null));
