@@ -285,10 +285,10 @@ class ApiServerMemoryTest {
               "PATCH", note.object, note.object, "application/json-patch+json", doublings);
       assertThat(client.check(patch)).isEqualTo(413);
 
-      // With all of its 90,000 errors, the response would exceed the memory for unread responses.
+      // With all of its 73,200 errors, the response would exceed the memory for unread responses.
       String roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/n0/roles";
       String role =
-          "{\"metadata\": {\"name\": \"r\"}, \"rules\": [" + "{},".repeat(29_999) + "{}]}";
+          "{\"metadata\": {\"name\": \"r\"}, \"rules\": [" + "{},".repeat(24_399) + "{}]}";
       var create =
           new SizedRequestGenerator.Request(
               "POST", roles, roles + "/r", "application/json", role.getBytes(UTF_8));
