@@ -203,7 +203,7 @@ class ManualProceduresTest {
         "pipefail",
         "-c",
         "cd $0; export PATH=$0/bin KUBECONFIG=$0/config\n"
-            + script.replace("NODE", "kn2").replace("shop", namespace.name()),
+            + script.replaceAll("NODE(?!:)", "kn2").replace("shop", namespace.name()),
         namespace.file("work"));
   }
 }
