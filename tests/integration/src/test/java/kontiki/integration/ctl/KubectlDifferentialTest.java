@@ -110,7 +110,7 @@ class KubectlDifferentialTest {
     Random random = new Random(seed);
     Map<String, Integer> counts = new TreeMap<>();
     List<String> unexplained = new ArrayList<>();
-    int changes = 0;
+    List<String> changes = new ArrayList<>();
     for (int compared = 0; compared < lines; ) {
       Line line = generator.next(rule);
       // Some changes are made by kubectl in both clusters, so that the two programs are mixed.
@@ -124,23 +124,27 @@ class KubectlDifferentialTest {
       } catch (AssertionError | ExecutionException timeout) {
         report(unexplained, line + "\n  " + timeout + "\n");
         reset();
+        changes.clear();
         continue;
       }
       String verdict = verdict(result);
       counts.merge(mixed ? "run by kubectl only" : verdict, 1, Integer::sum);
+      String prefix = mixed ? "(kubectl in both clusters) " : "";
       if (verdict.equals("unexplained")) {
-        report(unexplained, (mixed ? "(kubectl in both clusters) " : "") + result);
+        report(unexplained, prefix + result + String.join("", changes));
       }
       if (!mixed && compared % 100 == 0) {
         System.out.println(compared + " lines, " + unexplained.size() + " unexplained");
       }
-      changes += result.ctlChangedNothing() ? 0 : 1;
+      if (!result.ctlChangedNothing()) {
+        changes.add("  after " + prefix + line + "\n");
+      }
       // kubectl refuses a second restart within one second, which would depend on the timing.
       if (!result.sameObjects()
           || line.has("^rollout restart")
-          || changes == CHANGES_BETWEEN_RESETS) {
+          || changes.size() == CHANGES_BETWEEN_RESETS) {
         reset();
-        changes = 0;
+        changes.clear();
       }
     }
     System.out.println(counts);

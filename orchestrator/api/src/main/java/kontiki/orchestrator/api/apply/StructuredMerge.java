@@ -104,7 +104,7 @@ final class StructuredMerge {
 
   /**
    * Returns the object without the paths that are in {@code paths} but not in {@code retained}. A
-   * path is removed with everything below it, unless part of that is retained. A field that the
+   * field is removed with everything below it, unless part of that is retained. A field that the
    * schema declares counts as owned if anything inside it is owned.
    */
   static JsonObject prune(MergeSchema shape, JsonObject object, FieldSet paths, FieldSet retained) {
@@ -139,6 +139,10 @@ final class StructuredMerge {
     };
   }
 
+  /**
+   * As in Kubernetes, an item is removed even if another manager owns some of its fields. Keeping
+   * only those would leave an item without its key.
+   */
   private static JsonArray pruneItems(
       MergeSchema shape, JsonArray items, FieldSet paths, FieldSet retained) {
     JsonArray result = new JsonArray(items.size());
@@ -146,7 +150,7 @@ final class StructuredMerge {
       String step = shape.pathElement(item);
       if (!paths.hasPrefix(step)) {
         result.append(JsonObject.deepCopyOf(item));
-      } else if (!paths.has(step) || retained.hasPrefix(step)) {
+      } else if (!paths.has(step) || retained.has(step)) {
         result.append(pruneValue(shape.item(), item, step, paths, retained));
       }
     }

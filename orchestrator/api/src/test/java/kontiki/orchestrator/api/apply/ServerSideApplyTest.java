@@ -104,6 +104,31 @@ class ServerSideApplyTest {
     assertThat(same).isEqualTo(after);
   }
 
+  /** Expects the containers that kube-apiserver keeps after the same requests. */
+  @Test
+  void removedListItemStaysOnlyIfAnotherManagerOwnsTheItemItself() {
+    String spec = "{'template':{'spec':{'containers':[%s]}}}";
+    String main = "{'name':'main','image':'i'}";
+    String side = "{'name':'side','image':'i'}";
+    JsonObject both = apply(null, spec.formatted(main + "," + side), ANN);
+
+    JsonObject updated = both.deepCopy();
+    containers(updated).getLast().put("image", "j");
+    ManagedFields.track(Versions.same(DEPLOYMENT), both, updated, KUBECTL, T2);
+    JsonObject removed = apply(updated, spec.formatted(main), ANN);
+    assertThat(containers(removed)).extracting(each -> each.get("name")).containsExactly("main");
+    assertThat(fields(removed, "kubectl-create")).isEqualTo("nobody");
+
+    JsonObject kept = apply(apply(both, spec.formatted(side), BOB), spec.formatted(main), ANN);
+    assertThat(containers(kept))
+        .extracting(each -> each.get("name"))
+        .containsExactly("main", "side");
+  }
+
+  private static List<JsonObject> containers(JsonObject deployment) {
+    return deployment.object("spec").object("template").object("spec").objects("containers");
+  }
+
   @Test
   void applierOwnsAppliedFields() {
     JsonObject one =
