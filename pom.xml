@@ -329,7 +329,7 @@
                     <it>org.jspecify:*</it><it>com.google.errorprone:*</it><it>org.junit.*:*</it><it>org.assertj:*</it>
                     <it>org.awaitility:*</it><it>io.fabric8:*</it><it>ch.qos.logback:logback-classic</it>
                     <it>io.kubernetes:client-java-api</it><it>kontiki:kvstore-server</it>
-                    <it>kontiki:node-executable</it><it>kontiki:node-distribution</it><it>kontiki:tests-conformance</it>
+                    <it>kontiki:node-executable</it><it>kontiki:node-distribution</it><it>kontiki:tests-conformance</it><it>kontiki:tests-support</it>
                     <!-- Optional dependencies of pki-base, and one that shaded jars leave out. -->
                     <it>io.prometheus:*</it><it>org.snakeyaml:*</it><it>org.slf4j:*</it>
                   </ignoredUnusedDeclaredDependencies>
@@ -354,6 +354,8 @@
       <properties>
         <tests.included>cluster</tests.included>
         <tests.excluded>long</tests.excluded>
+        <!-- Otherwise each module would start a JVM only to find that it has no such test. -->
+        <surefire.includes>kontiki/conformance/**/*Test.java,kontiki/e2e/**/*Test.java</surefire.includes>
         <record.skip>false</record.skip>
       </properties>
     </profile>
@@ -403,10 +405,18 @@
       <id>test-modules</id>
       <activation><property><name>!quick</name></property></activation>
       <modules>
+        <module>tests/support</module>
         <module>tests/integration</module>
         <module>tests/conformance</module>
         <module>tests/e2e</module>
       </modules>
+    </profile>
+    <profile>
+      <id>test-support</id>
+      <activation><property><name>!quick</name></property><file><exists>${project.basedir}/src/test/java</exists></file></activation>
+      <dependencies>
+        <dependency><groupId>kontiki</groupId><artifactId>tests-support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

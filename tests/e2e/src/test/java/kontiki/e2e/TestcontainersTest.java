@@ -22,7 +22,7 @@ class TestcontainersTest {
       """
       cd "$0"
       tests/tools/installing/packages "openjdk-17-jre-headless=$1"
-      mvn --batch-mode --quiet -Dunchecked --projects node/testcontainers clean test-compile dependency:copy-dependencies
+      mvn --batch-mode --quiet -Dunchecked -P '!test-support' --projects node/testcontainers clean test-compile dependency:copy-dependencies
       """;
   private static final String RUN =
       """

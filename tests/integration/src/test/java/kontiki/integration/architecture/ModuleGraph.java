@@ -133,13 +133,14 @@ final class ModuleGraph {
               words(PKI + CLIENT + "kvstore/api kvstore/cli orchestrator/cli")),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 
-  /** All modules, including those that have only tests. */
+  /** All modules, including those that only tests use. */
   static final List<Module> ALL_MODULES =
       Stream.concat(
               MODULES.stream(),
               Stream.of(
                   module("tests/conformance", ALL),
                   module("tests/e2e", ""),
+                  module("tests/support", ""),
                   module("tests/integration", ALL)))
           .toList();
 

@@ -77,6 +77,24 @@ class StyleTest {
         .isEmpty();
   }
 
+  /** The profile "cluster" looks for tests only in these two modules. */
+  @Test
+  void clusterTestsAreInTheModulesThatRunThem() throws IOException {
+    List<Path> wrong = new ArrayList<>();
+    for (ModuleGraph.Module module : ModuleGraph.ALL_MODULES) {
+      if (module.directory().matches("tests/(conformance|e2e)")) {
+        continue;
+      }
+      for (Path file : ModuleGraph.javaFiles(module.testSources())) {
+        if (file.toString().endsWith("Test.java")
+            && Files.readString(file).contains("@Tag(\"cluster\")")) {
+          wrong.add(file);
+        }
+      }
+    }
+    assertThat(wrong).as("move them to tests/conformance or tests/e2e").isEmpty();
+  }
+
   /** Logback collects lines in an ArrayList, which fails if a thread logs while a test reads. */
   @Test
   void capturedLogsAreThreadSafe() throws IOException {

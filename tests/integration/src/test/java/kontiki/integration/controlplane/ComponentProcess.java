@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import kontiki.node.host.Main;
+import kontiki.tests.support.ProcessImage;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -22,6 +23,8 @@ public final class ComponentProcess implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:(\\d+)");
+
+  private static final ProcessImage IMAGE = new ProcessImage(new ComponentTraining());
 
   private final String name;
   private final Path log;
@@ -39,25 +42,21 @@ public final class ComponentProcess implements AutoCloseable {
   static ComponentProcess start(Path directory, String levels, List<String> arguments)
       throws IOException {
     List<String> command = command(arguments);
-    // A killed process leaves RocksDB's native library in its temporary directory.
+    // A killed process can leave native libraries in its temporary directory.
     command.add(1, "-Djava.io.tmpdir=" + directory);
     return launch(directory, arguments.getFirst(), levels, command);
   }
 
   /** Returns the command line that runs Kontiki with these arguments. */
-  static List<String> command(List<String> arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-Xmx256m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow",
-            "-cp",
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-            Main.class.getName()));
+  static List<String> command(List<String> arguments) throws IOException {
+    List<String> command;
+    try {
+      command = new ArrayList<>(IMAGE.java());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while the AOT cache was recorded", e);
+    }
+    command.add(Main.class.getName());
     command.addAll(arguments);
     return command;
   }
@@ -82,6 +81,12 @@ public final class ComponentProcess implements AutoCloseable {
   public AutoCloseable pause() throws IOException, InterruptedException {
     signal("STOP");
     return () -> signal("CONT");
+  }
+
+  /** Sends SIGTERM, and waits until the process has exited. */
+  void terminate() throws InterruptedException {
+    process.destroy();
+    process.waitFor();
   }
 
   private void signal(String signal) throws IOException, InterruptedException {

@@ -83,7 +83,17 @@ public final class LoopbackControlPlane implements AutoCloseable {
     processes.add(
         ComponentProcess.start(
             directory, "info", SingleMemberFlags.flags(directory.resolve("store"), pki)));
-    List<String> flags = new ArrayList<>(TestControlPlane.apiServerFlags(pki, storeUrl()));
+    start(
+        apiServerFlags(storeUrl()),
+        "--advertise-address=127.0.0.1",
+        "--endpoint-reconciler-type=none",
+        "--runtime-config=resource.k8s.io/v1alpha3=true");
+    awaitApiServer();
+    create(ServiceAccount.class, "{metadata: {name: default}}");
+  }
+
+  List<String> apiServerFlags(String storeUrl) {
+    List<String> flags = new ArrayList<>(TestControlPlane.apiServerFlags(pki, storeUrl));
     flags.removeIf(
         flag -> flag.matches("--(encryption|secure-port|node-client|enable-bootstrap).*"));
     flags.addAll(
@@ -97,17 +107,15 @@ public final class LoopbackControlPlane implements AutoCloseable {
             "--proxy-client-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
             "--proxy-client-key-file=" + pki.key(CertificateSet.API_SERVER, "front-proxy"),
             "--service-account-issuer=https://kubernetes.default.svc"));
-    start(
-        flags,
-        "--advertise-address=127.0.0.1",
-        "--endpoint-reconciler-type=none",
-        "--runtime-config=resource.k8s.io/v1alpha3=true");
+    return flags;
+  }
+
+  void awaitApiServer() throws InterruptedException {
     FederationCluster.await(
         "the API server",
         () ->
             client.get("/readyz").length > 0
                 && client.resource(Namespace.class).find("default").isPresent());
-    create(ServiceAccount.class, "{metadata: {name: default}}");
   }
 
   /** Suspends the API server until the result is closed. */
