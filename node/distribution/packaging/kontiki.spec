@@ -17,7 +17,7 @@ Requires: %{libraries}
 Requires: (container-selinux if selinux-policy)
 # The datastore needs none of these, and some are not in the repositories of RHEL. dnf installs those that it finds.
 Recommends: containerd, runc, containernetworking-plugins, nftables, iptables-nft, conntrack-tools, busybox, iproute, procps-ng, util-linux
-Recommends: kmod, ca-certificates, restic
+Recommends: kmod, ca-certificates, restic, rsync
 
 %description
 "kontiki up" starts a Kubernetes cluster on this host. "kontiki etcd" runs a member of a

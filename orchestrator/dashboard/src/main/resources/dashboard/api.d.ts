@@ -29,6 +29,8 @@ export interface Queries {
   "workload-timeline": { params: Target & TimeRange & { system: boolean } };
   /** Newest first. `warning` says why volumes may be missing. */
   "deleted-volumes": { params: { namespace: string } };
+  /** Largest first. `warning` says why volumes may be missing. */
+  "volume-usage": { params: { namespace: string } };
   usage: { params: Target };
   "control-plane": { params: Record<string, never> };
 }

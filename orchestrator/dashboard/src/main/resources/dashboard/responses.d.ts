@@ -20,6 +20,7 @@ export interface Responses {
   "tree": Tree;
   "usage": Usage;
   "validate": Validation;
+  "volume-usage": VolumeUsage;
   "why": Why;
   "workload-timeline": WorkloadTimeline;
 }
@@ -461,6 +462,20 @@ export interface Value {
   text: string;
   link?: Ref;
   health?: Health;
+}
+
+export interface VolumeRow {
+  ref: Ref;
+  node: string;
+  usedBytes: number;
+  requestedBytes: number;
+  freeBytes: number;
+  measured: string;
+}
+
+export interface VolumeUsage {
+  volumes: VolumeRow[];
+  warning: string;
 }
 
 export interface Why {

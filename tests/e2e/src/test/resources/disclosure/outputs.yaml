@@ -21,6 +21,7 @@ dashboard:
   timeline: {namespace=default&system=true: revision}
   workload-timeline: {resource=pods&namespace=default&name=$POD&system=true: $POD}
   deleted-volumes: {namespace=default: volumes}
+  volume-usage: {namespace=default: volumes}
   usage: {resource=nodes&namespace=&name=kn1: cpu}
   control-plane: {"": scheduler}
 
@@ -38,6 +39,7 @@ commands:
   ctl reach: {"outside https://tls-label-plain.test/": tls-label}
   ctl check-ingress: {"": tls-label, -o json: tls-label}
   ctl claims: {"": csi-stage}
+  ctl disks: {kn1: VOLUMES}
   ctl wait: {pod/command-plain --for=condition=Ready --timeout=1s: command-plain}
   ctl rollout status: {deployment/command-line-plain --timeout=1s: Waiting|deadline}
   ctl rollout history: {deployment/command-line-plain: REVISION}

@@ -1,5 +1,6 @@
 import { breakable, HealthIcon, ObjectLink, PageHeader, QueryCheckbox, QueryField } from "../components/basics.js";
 import { DeletedVolumes } from "../components/deleted-volumes.js";
+import { VolumeUsage } from "../components/volume-usage.js";
 import { Icon } from "../components/icon.js";
 import { NamespacePrompt } from "../components/namespace-prompt.js";
 import { loaded, Loading, Notice, Placeholder } from "../components/states.js";
@@ -67,7 +68,7 @@ export function ListView({ cluster, namespace, resource }) {
               />`,
       )}
     </div>
-    ${resource === "persistentvolumeclaims" && html`<${DeletedVolumes} namespace=${namespace} />`}`;
+    ${resource === "persistentvolumeclaims" && html`<${VolumeUsage} namespace=${namespace} /><${DeletedVolumes} namespace=${namespace} />`}`;
 }
 
 /** @param {{list: ListWindow, resource: string, label: string, withNamespace?: boolean}} props */

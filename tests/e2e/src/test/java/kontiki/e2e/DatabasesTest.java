@@ -87,7 +87,7 @@ class DatabasesTest {
         () ->
             namespace
                 .ctl("claims")
-                .succeeds("data-db-0 +Bound +1Gi +[0-9.]+[KMGT]i +standard +kn[12] +db-0"));
+                .succeeds("data-db-0 +Bound +1Gi( +[0-9.]+[KMGT]i){2} +standard +kn[12] +db-0"));
   }
 
   private void clonePictures() {

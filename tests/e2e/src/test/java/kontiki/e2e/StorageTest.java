@@ -51,4 +51,27 @@ class StorageTest {
     Poll.within(60, () -> namespace.host().run("ls", directory).fails("No such file"));
     Poll.within(30, () -> namespace.kubectl("get pv", volume).fails("NotFound"));
   }
+
+  @Test
+  void theVolumesOfAPodMoveTogetherAndShowTheirUsage(TestNamespace namespace) {
+    namespace.applyResource("storage/two-volumes.yaml");
+    String from = namespace.awaitReadyPods(1, "app=pair").getFirst().getSpec().getNodeName();
+    String to = from.equals("kn1") ? "kn2" : "kn1";
+    namespace.exec("pair-0", "dd if=/dev/urandom of=/data/large bs=1M count=3").succeeds();
+    String checksum = namespace.exec("pair-0", "md5sum /data/large").output();
+
+    namespace
+        .ctl("move pvc/data-pair-0")
+        .succeeds("data-pair-0 and PVC .*index-pair-0 from node " + from, "moved to node " + to);
+
+    assertThat(namespace.pods("app=pair").getFirst().getSpec().getNodeName()).isEqualTo(to);
+    assertThat(namespace.exec("pair-0", "md5sum /data/large").output()).isEqualTo(checksum);
+    Poll.within(20, () -> namespace.exec("pair-0", "grep -c . /index/starts").succeeds("^2$"));
+    namespace.ctl("claims").succeeds("^data-pair-0 +Bound +1Mi +3.0Mi +0 +standard +" + to);
+    namespace.ctl("disks " + to).succeeds("DATASTORE", "data-pair-0 +3.0 MiB +1.0 MiB +no");
+    Poll.within(
+        20,
+        () ->
+            namespace.ctl("claims --deleted").succeeds("^index-pair-0 .* " + from + " .* moved$"));
+  }
 }

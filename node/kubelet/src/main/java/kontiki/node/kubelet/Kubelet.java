@@ -145,7 +145,17 @@ public final class Kubelet implements AutoCloseable {
     cgroups = new NodeCgroupManager(config, deps.cgroups(), given.runtime());
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
-    storage = new NodeStorage(config, paths, deps.mounts(), clock);
+    storage =
+        new NodeStorage(
+            config,
+            paths,
+            new NodeStorage.Dependencies(
+                deps.mounts(),
+                client,
+                deps.runtime(),
+                deps.clientIdentity(),
+                deps.identity(),
+                clock));
     MachineInfo machineInfo = MachineInfo.read(config, version);
     cgroups.limitAllPods(machineInfo);
     tracer = new KubeletTracer(config.settings().tracing(), clock);
@@ -228,6 +238,7 @@ public final class Kubelet implements AutoCloseable {
         new EvictionManager(
             config.settings().resources().pressure(),
             new EvictionStatsProvider(config, deps.runtime(), pods::pods, machineInfo, clock),
+            new VolumePressure(storage.usage, config.rootDir(), images::filesystems),
             new NodeResourceReclaimer(
                 pods, images, logs.store, podEvents, storage.deletedVolumes, config.rootDir()),
             clock);
@@ -278,7 +289,7 @@ public final class Kubelet implements AutoCloseable {
                 stats,
                 tracer,
                 new DiagnosticsHandler(config, pods, deps.runtime(), command, clock),
-                storage.handler(images),
+                storage.handler(logs.store.archiveDirectory()),
                 new PodFactsReader(deps.runtime(), objects, paths, stats)));
   }
 
@@ -327,7 +338,7 @@ public final class Kubelet implements AutoCloseable {
     logs.start(tasks);
     tasks.repeat("finished-pods", pods.finishedPods()::sync);
     tasks.repeat("image-collection", images::sync);
-    storage.start(tasks);
+    storage.start(tasks, node::observedNode);
     tasks.repeat("usage-history", stats::sampleUsage);
     tasks.repeat("certificates", certificates::check);
     List<Supplier<List<String>>> problems =

@@ -51,6 +51,7 @@ import kontiki.orchestrator.apiserver.tracing.TracingSettings;
 import kontiki.orchestrator.apiserver.usage.DeletedVolumeRoutes;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.orchestrator.apiserver.usage.UsageHistoryRoutes;
+import kontiki.orchestrator.apiserver.usage.VolumeUsageRoutes;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
@@ -193,6 +194,7 @@ final class HandlerComponents {
                     new UnreadableObjectReport(registry)),
                 new UsageHistoryRoutes(registry, kubelets),
                 new DeletedVolumeRoutes(registry, kubelets),
+                new VolumeUsageRoutes(registry, kubelets),
                 new LogSearchRoute(
                     registry,
                     core.authorizer,

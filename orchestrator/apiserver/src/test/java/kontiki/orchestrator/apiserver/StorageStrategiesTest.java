@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.AfterAll;
@@ -47,6 +49,33 @@ class StorageStrategiesTest {
 
     assertThat(dropped.ensureObject("spec").keys()).doesNotContain("dataSource", "dataSourceRef");
     assertThat(kept.at("spec", "dataSource", "kind")).isEqualTo("Backup");
+  }
+
+  @Test
+  void onlyAPvOnANodesDiskCanMoveAndBeReadByAnyNode() throws Exception {
+    String affinity =
+        "'nodeAffinity':{'required':{'nodeSelectorTerms':[{'matchExpressions':[{'key':'a','operator':'In','values':['%s']}]}]}}";
+    String volume =
+        "{'metadata':{'name':'%s'},'spec':{'capacity':{'storage':'1'},'accessModes':['ReadWriteOnce'],'csi':{'driver':'%s','volumeHandle':'h'},%s}}";
+    String volumes = "/api/v1/persistentvolumes";
+    String own = "pvc-" + new UUID(1, 1);
+    String other = "pvc-" + new UUID(2, 2);
+    client
+        .post(volumes, volume.formatted(own, "node-disk.kontiki.io", affinity.formatted("a")))
+        .ok();
+    client.post(volumes, volume.formatted(other, "csi.example.com", affinity.formatted("a"))).ok();
+
+    String move = "{'spec':{%s}}".formatted(affinity.formatted("b"));
+    merge(volumes + "/" + own, move).ok();
+    assertThat(merge(volumes + "/" + other, move).rejected(422)).contains("immutable");
+    assertThat(merge(volumes + "/" + own, "{'spec':{'nodeAffinity':null}}").rejected(422))
+        .contains("immutable");
+
+    TestClient node = client.as("system:node:kn9", List.of("system:nodes"));
+    node.get(volumes + "/" + own).ok();
+    assertThat(node.get(volumes + "/" + other).rejected(403)).contains("no relationship");
+    assertThat(node.get(volumes).rejected(403)).contains("forbidden");
+    assertThat(node.get("/volumeusage/v1").rejected(403)).contains("persistentvolumeclaims");
   }
 
   @Test

@@ -27,6 +27,8 @@ import kontiki.orchestrator.cli.stream.LogsCommand;
 import kontiki.orchestrator.cli.stream.PortForwardCommand;
 import kontiki.orchestrator.cli.stream.RunCommand;
 import kontiki.orchestrator.cli.timeline.TimelineCommand;
+import kontiki.orchestrator.cli.volume.DisksCommand;
+import kontiki.orchestrator.cli.volume.MoveCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -98,6 +100,8 @@ public final class CtlCommand implements Runnable {
           new Subcommand("problems", ProblemsCommand.class),
           new Subcommand("tree", TreeCommand.class),
           new Subcommand("claims", PvcListCommand.class),
+          new Subcommand("disks", DisksCommand.class),
+          new Subcommand("move", MoveCommand.class),
           new Subcommand("timeline", TimelineCommand.class),
           new Subcommand("history", ObjectHistoryCommand.class),
           new Subcommand("undo", UndoObjectChangeCommand.class),

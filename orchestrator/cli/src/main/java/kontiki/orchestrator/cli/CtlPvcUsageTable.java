@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,9 +15,10 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.output.TableFormatter;
+import kontiki.orchestrator.cli.volume.VolumeUsageList;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a meta.k8s.io Table of PVCs with their pods, nodes and free space. Pure. */
+/** Builds a meta.k8s.io Table of PVCs with their pods, nodes, and used and free space. Pure. */
 final class CtlPvcUsageTable {
   private static final String NONE = "<none>";
   private static final String[] UNITS = {"", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"};
@@ -24,6 +26,7 @@ final class CtlPvcUsageTable {
   private final Map<String, JsonObject> volumes = new HashMap<>();
   private final Map<String, SortedSet<String>> pods = new HashMap<>();
   private final Map<String, SortedSet<String>> nodes = new TreeMap<>();
+  private final Map<String, VolumeUsageList.Volume> onDisks = new HashMap<>();
   private final Map<String, JsonObject> volumeStats = new HashMap<>();
 
   /** Creates a table from all known PVs and the pods in the namespaces of the PVCs. */
@@ -67,11 +70,17 @@ final class CtlPvcUsageTable {
     }
   }
 
-  /** Returns the nodes on which PVCs are in use, whose kubelets report the free space. */
-  SortedSet<String> nodes() {
-    return nodes.values().stream()
-        .flatMap(Collection::stream)
+  /** Returns the nodes with PVCs in use whose usage only the Summary API has. */
+  SortedSet<String> nodesWithUnknownUsage() {
+    return nodes.entrySet().stream()
+        .filter(claim -> !onDisks.containsKey(claim.getKey()))
+        .flatMap(claim -> claim.getValue().stream())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Adds the usage of the volumes on the nodes' disks. */
+  void addUsage(List<VolumeUsageList.Volume> usage) {
+    usage.forEach(volume -> onDisks.put(key(volume.namespace(), volume.claim()), volume));
   }
 
   /** Adds the volume stats from a kubelet's Summary API (v1alpha1) response. */
@@ -94,7 +103,7 @@ final class CtlPvcUsageTable {
           JsonObject.of("cells", cells(claim), "object", JsonObject.of("metadata", meta(claim))));
     }
     JsonArray columns = new JsonArray();
-    Stream.of("Claim", "Status", "Size", "Free", "Class", "Node", "Pods")
+    Stream.of("Claim", "Status", "Size", "Used", "Free", "Class", "Node", "Pods")
         .forEach(column -> columns.add(JsonObject.of("name", column)));
     return JsonObject.of("columnDefinitions", columns, "rows", rows);
   }
@@ -105,14 +114,19 @@ final class CtlPvcUsageTable {
 
   private JsonArray cells(JsonObject claim) {
     String key = key(claim);
+    Optional<VolumeUsageList.Volume> onDisk = Optional.ofNullable(onDisks.get(key));
     String size = claim.stringAt("status", "capacity", "storage");
     return JsonArray.of(
         name(claim),
         text(claim.stringAt("status", "phase")),
         text(size == null ? claim.stringAt("spec", "resources", "requests", "storage") : size),
-        free(key),
+        bytes(onDisk.flatMap(VolumeUsageList.Volume::usedBytes), key, "usedBytes"),
+        bytes(onDisk.flatMap(VolumeUsageList.Volume::freeBytes), key, "availableBytes"),
         text(claim.stringAt("spec", "storageClassName")),
-        joinNames(nodes.containsKey(key) ? nodes.get(key) : affinityValues(claim)),
+        onDisk
+            .map(VolumeUsageList.Volume::node)
+            .orElseGet(
+                () -> joinNames(nodes.containsKey(key) ? nodes.get(key) : affinityValues(claim))),
         joinNames(pods.get(key)));
   }
 
@@ -124,10 +138,11 @@ final class CtlPvcUsageTable {
     return names == null || names.isEmpty() ? NONE : String.join(",", names);
   }
 
-  private String free(String claim) {
-    JsonObject stats = volumeStats.get(claim);
-    Long bytes = stats == null ? null : stats.integer("availableBytes");
-    return bytes == null ? "-" : formatBytes(bytes);
+  private String bytes(Optional<Long> onDisk, String claim, String field) {
+    return onDisk
+        .or(() -> Optional.ofNullable(volumeStats.get(claim)).map(stats -> stats.integer(field)))
+        .map(CtlPvcUsageTable::formatBytes)
+        .orElse("-");
   }
 
   /** Returns the nodes or zones in the PV's node affinity, shown for a PVC that no pod uses. */

@@ -13,6 +13,7 @@ import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.history.DeletedVolumeClient;
 import kontiki.orchestrator.cli.history.DeletedVolumeClient.DeletedVolume;
 import kontiki.orchestrator.cli.output.TableFormatter;
+import kontiki.orchestrator.cli.volume.VolumeUsageList;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.objects.volume.NodeDisk;
@@ -21,13 +22,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kontiki ctl claims}: lists PVCs with their pods, nodes and free space. */
+/** {@code kontiki ctl claims}: lists PVCs with their pods, nodes, and used and free space. */
 @Command(
     name = "claims",
     description = {
-      "List PVCs with their pods, nodes and free space.",
-      "Also lists and purges the data that nodes keep of deleted PVCs and of volumes that a restore"
-          + " has replaced."
+      "List PVCs with their pods, nodes, and used and free space.",
+      "Also lists and purges the data that nodes keep of deleted PVCs, of moved ones, and of"
+          + " volumes that a restore has replaced."
     },
     footer = {
       "",
@@ -47,7 +48,7 @@ final class PvcListCommand extends AbstractCtlCommand {
 
   @Option(
       names = "--deleted",
-      description = "List the deleted and replaced data that is still kept, and until when.")
+      description = "List the deleted, moved and replaced data that is still kept, and until when.")
   private boolean deleted;
 
   @Option(
@@ -88,7 +89,11 @@ final class PvcListCommand extends AbstractCtlCommand {
         return 0;
       }
       CtlPvcUsageTable table = new CtlPvcUsageTable(volumes(session), list(session, root + "pods"));
-      for (String node : table.nodes()) {
+      VolumeUsageList usage =
+          VolumeUsageList.read(session, allNamespaces ? "" : session.namespace());
+      table.addUsage(usage.volumes());
+      usage.warning().ifPresent(warning -> err().println("Warning: " + warning));
+      for (String node : table.nodesWithUnknownUsage()) {
         try {
           String path = "/api/v1/nodes/" + ApiRequest.escape(node) + "/proxy/stats/summary";
           table.addVolumeStats(session.get(path));
@@ -107,7 +112,7 @@ final class PvcListCommand extends AbstractCtlCommand {
   }
 
   private int listDeleted(DeletedVolumeClient client) {
-    DeletedVolumeClient.Listing listing = client.list();
+    DeletedVolumeClient.Listing listing = client.listWithMoved();
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         List.of(
@@ -123,7 +128,7 @@ final class PvcListCommand extends AbstractCtlCommand {
               each.node(),
               each.deleted(),
               each.expires().isEmpty() ? "purged" : each.expires(),
-              each.isReplaced() ? "replaced" : "deleted"));
+              each.reason()));
     }
     if (listing.volumes().isEmpty()) {
       err()
@@ -142,7 +147,7 @@ final class PvcListCommand extends AbstractCtlCommand {
   }
 
   private int purge(DeletedVolumeClient client, String name) throws IOException {
-    DeletedVolumeClient.Listing listing = client.list();
+    DeletedVolumeClient.Listing listing = client.listWithMoved();
     List<DeletedVolume> selected =
         listing.volumes().stream()
             .filter(each ->
@@ -172,7 +177,6 @@ final class PvcListCommand extends AbstractCtlCommand {
     return 0;
   }
 
-  /** Nodes do not measure kept data, so the capacity is all that is known of its size. */
   private static DataLoss.Item lossOf(DeletedVolume data) {
     String owner =
         data.pvcName().isEmpty()
@@ -180,16 +184,14 @@ final class PvcListCommand extends AbstractCtlCommand {
             : "the PVC %s/%s (capacity %s)"
                 .formatted(data.namespace(), data.pvcName(), data.size());
     return new DataLoss.Item(
-        "%s of %s, %s at %s"
-            .formatted(
-                data.volume(), owner, data.isReplaced() ? "replaced" : "deleted", data.deleted()));
+        "%s of %s, %s at %s".formatted(data.volume(), owner, data.reason(), data.deleted()));
   }
 
   private static List<JsonObject> list(CtlApiConnection session, String path) {
     return PagedList.readAll(session, path, CtlApiConnection.JSON).objects("items");
   }
 
-  /** Lists the PVs. They are cluster-scoped, so the user may not be allowed to list them. */
+  /** Lists the PVs, if the user may. They give the nodes of unused PVCs of other classes. */
   private List<JsonObject> volumes(CtlApiConnection session) {
     try {
       return list(session, "/api/v1/persistentvolumes");
@@ -197,7 +199,6 @@ final class PvcListCommand extends AbstractCtlCommand {
       if (!e.isForbidden()) {
         throw e;
       }
-      err().println("cannot list PVs, so the nodes of unused PVCs are unknown: " + e.getMessage());
       return List.of();
     }
   }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.output.TableFormatter;
+import kontiki.orchestrator.cli.volume.VolumeUsageList;
 import org.junit.jupiter.api.Test;
 
 class CtlPvcUsageTableTest {
@@ -39,7 +40,7 @@ class CtlPvcUsageTableTest {
   private static JsonObject volumeStats() {
     return Json.parseObject(
         """
-        {"pods":[{"volume":[{"availableBytes":851443712,
+        {"pods":[{"volume":[{"availableBytes":851443712,"usedBytes":2048,
          "pvcRef":{"name":"data-db-0","namespace":"shop"}},{"availableBytes":7}]}]}\
         """);
   }
@@ -54,22 +55,30 @@ class CtlPvcUsageTableTest {
                 pod("db-0", "Running", used),
                 pod("backup", "Succeeded", used),
                 pod("job", "Running", "{\"name\":\"scratch\",\"ephemeral\":{}}")));
-    assertThat(table.nodes()).containsExactly("kn1");
+    assertThat(table.nodesWithUnknownUsage()).containsExactly("kn1");
     table.addVolumeStats(volumeStats());
+    // The disk has less left than the request.
+    String onDisk =
+        """
+        {"namespace":"shop","name":"files","node":"kn3","size":"1Gi","usedBytes":314572800,
+         "disk":{"availableBytes":1048576}}
+        """;
+    table.addUsage(List.of(new VolumeUsageList.Volume(Json.parseObject(onDisk))));
     String text =
         TableFormatter.format(
             table.build(
-                Stream.of("data-db-0", "data-db-1", "job-scratch")
+                Stream.of("data-db-0", "data-db-1", "files", "job-scratch")
                     .map(name -> claim(name, "pv-1"))
                     .toList()),
             new TableFormatter.Style(false, true, false, true, ""));
     assertThat(text)
         .isEqualTo(
             """
-            NAMESPACE   CLAIM         STATUS   SIZE   FREE    CLASS      NODE   PODS
-            shop        data-db-0     Bound    1Gi    812Mi   standard   kn1    db-0
-            shop        data-db-1     Bound    1Gi    -       standard   kn2    <none>
-            shop        job-scratch   Bound    1Gi    -       standard   kn1    job
+            NAMESPACE   CLAIM         STATUS   SIZE   USED    FREE    CLASS      NODE   PODS
+            shop        data-db-0     Bound    1Gi    2.0Ki   812Mi   standard   kn1    db-0
+            shop        data-db-1     Bound    1Gi    -       -       standard   kn2    <none>
+            shop        files         Bound    1Gi    300Mi   1.0Mi   standard   kn3    <none>
+            shop        job-scratch   Bound    1Gi    -       -       standard   kn1    job
             """);
   }
 

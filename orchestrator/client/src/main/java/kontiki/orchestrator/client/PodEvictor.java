@@ -113,7 +113,7 @@ public final class PodEvictor {
   /** Returns the error if a retry would not help. */
   private Optional<ApiException> tryToEvict(Pod pod) {
     try {
-      send(pod);
+      evictOnce(api, pod, settings);
       accepted.add(uid(pod));
     } catch (ApiException refused) {
       if (refused.code() == TOO_MANY_REQUESTS || refused.isNamespaceTerminating()) {
@@ -131,7 +131,12 @@ public final class PodEvictor {
     return Optional.empty();
   }
 
-  private void send(Pod pod) {
+  /**
+   * Sends one request to evict a pod.
+   *
+   * @throws ApiException with the code 429 if a PodDisruptionBudget forbids it at the moment
+   */
+  public static void evictOnce(ApiClient api, Pod pod, Settings settings) {
     String name = pod.getMetadata().getName();
     String path = "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name;
     // A StatefulSet's next pod has the same name, and may already run on another node.

@@ -41,6 +41,7 @@ public final class ControllerSelectionFlags {
           legacy-serviceaccount-token-cleaner legacy-service-account-token-cleaner
           load-balancer
           namespace
+          node-disk-mover
           node-disk-provisioner
           node-ipam nodeipam
           node-lifecycle nodelifecycle

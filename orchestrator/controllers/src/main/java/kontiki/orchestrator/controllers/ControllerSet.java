@@ -60,6 +60,7 @@ import kontiki.orchestrator.controllers.settings.SettingsController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 import kontiki.orchestrator.controllers.storagemigration.StorageVersionMigrator;
 import kontiki.orchestrator.controllers.storageprotection.StorageProtectionController;
+import kontiki.orchestrator.controllers.volumemove.VolumeMoveController;
 import kontiki.pki.ca.SecretCipher;
 
 /** All controllers of a process, sharing one set of informers. */
@@ -194,8 +195,10 @@ public final class ControllerSet implements ElectedProcess.Loops {
             pool -> all.add(new LoadBalancerController(as.apply("service-controller"), pool)));
     options
         .diskClass()
-        .ifPresent(
-            name -> all.add(new NodeDiskProvisioner(as.apply("node-disk-provisioner"), name)));
+        .ifPresent(name -> {
+          all.add(new NodeDiskProvisioner(as.apply("node-disk-provisioner"), name));
+          all.add(new VolumeMoveController(as.apply("node-disk-provisioner")));
+        });
     this.controllers = List.copyOf(all);
   }
 

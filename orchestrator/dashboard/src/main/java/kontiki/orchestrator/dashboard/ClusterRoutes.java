@@ -17,6 +17,7 @@ import kontiki.orchestrator.dashboard.object.EventsRoute;
 import kontiki.orchestrator.dashboard.object.ObjectGraphReader;
 import kontiki.orchestrator.dashboard.object.ObjectRoute;
 import kontiki.orchestrator.dashboard.object.TreeRoute;
+import kontiki.orchestrator.dashboard.object.VolumeUsageRoute;
 import kontiki.orchestrator.dashboard.object.WhyRoute;
 import kontiki.orchestrator.dashboard.overview.ClusterRoute;
 import kontiki.orchestrator.dashboard.overview.ControlPlaneRoute;
@@ -67,6 +68,7 @@ final class ClusterRoutes implements AutoCloseable {
     routes.put("history", new Route.Query(history::read));
     routes.put("timeline", new Route.Query(new Timeline(cluster)::read));
     routes.put("workload-timeline", new Route.Query(new WorkloadTimelineRoute(cluster)::read));
+    routes.put("volume-usage", new Route.Query(new VolumeUsageRoute(cluster)::read));
     routes.put("deleted-volumes", new Route.Query(new DeletedVolumesRoute(cluster)::read));
     routes.put("action", new Route.Action(new ActionRunner(cluster)::run));
 

@@ -30,6 +30,8 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.objects.LabelSelectors;
 import kontiki.orchestrator.objects.device.ResourceClaims;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMove;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PdbInfo;
@@ -91,8 +93,35 @@ final class SchedulerInformers {
 
   private <T extends HasMetadata> Store<T> watchStorage(Class<T> kind) {
     Informer<T> informer = informers.add(kind);
-    informer.handler(ResourceHandler.each(_ -> queue.onClusterEvent(ClusterEvent.STORAGE)));
+    informer.handler(
+        new ResourceHandler<T>() {
+          @Override
+          public void added(T object) {
+            queue.onClusterEvent(ClusterEvent.STORAGE);
+          }
+
+          @Override
+          public void updated(T old, T object) {
+            if (!isProgressOfMove(old, object)) {
+              queue.onClusterEvent(ClusterEvent.STORAGE);
+            }
+          }
+
+          @Override
+          public void deleted(T object) {
+            queue.onClusterEvent(ClusterEvent.STORAGE);
+          }
+        });
     return informer.store();
+  }
+
+  /** Each attempt that fails lengthens the backoff of the pod that waits for the move to end. */
+  private static boolean isProgressOfMove(HasMetadata old, HasMetadata object) {
+    return old instanceof PersistentVolume before
+        && object instanceof PersistentVolume after
+        && VolumeMove.of(before).isPresent()
+        && (VolumeMove.holdsPods(after) || !VolumeMove.holdsPods(before))
+        && Objects.equals(before.getStatus(), after.getStatus());
   }
 
   InformerSet informers() {
@@ -158,6 +187,9 @@ final class SchedulerInformers {
       }
       if (hasExtenders && !details(old).equals(details(node))) {
         kinds.add(ClusterEvent.NODE_DETAILS);
+      }
+      if (NodeDisk.freeBytes(node).orElse(0L) > NodeDisk.freeBytes(old).orElse(Long.MAX_VALUE)) {
+        kinds.add(ClusterEvent.STORAGE);
       }
       if (!kinds.isEmpty()) {
         queue.onClusterEvent(

@@ -209,7 +209,8 @@ public final class SchedulingExplainer {
       case "VolumeBinding" ->
           describeMissingClasses(pod, snapshot.storage())
               + "check the PVCs: kontiki ctl describe pvc; each needs a provisioner, or a PV of its"
-              + " class, size and access mode that this node can access";
+              + " class, size and access mode that this node can access. 'kontiki ctl disks' shows"
+              + " the free space, and 'kontiki ctl move' moves a volume of the default class";
       case "VolumeRestrictions" ->
           "delete the pod that uses the PVC, or create a PVC that pods can share: ReadWriteOnce";
       case "VolumeZone" -> "add nodes in the zone of the pod's volumes";

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.objects.volume.NodeDisk;
 import kontiki.orchestrator.objects.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.VolumeMove;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
@@ -40,6 +41,7 @@ class VolumeSchedulingTest {
   private final List<String> full = new ArrayList<>();
   private final Map<String, Integer> limits = new HashMap<>();
   private final Map<String, Long> capacities = new HashMap<>();
+  private final Map<String, String> freeBytes = new HashMap<>();
   private final List<String> withoutDriver = new ArrayList<>();
   private final List<PodInfo> existingPods = new ArrayList<>();
 
@@ -88,6 +90,7 @@ class VolumeSchedulingTest {
             .withNewMetadata()
             .withName(name)
             .addToLabels("topology.kubernetes.io/zone", zone)
+            .addToAnnotations(NodeDisk.FREE_BYTES, freeBytes.getOrDefault(name, ""))
             .endMetadata()
             .withNewStatus()
             .addToAllocatable("pods", new Quantity("10"))
@@ -355,5 +358,42 @@ class VolumeSchedulingTest {
     assertThat(decide()).isEqualTo("b");
     withoutDriver.add("b");
     assertThat(decide()).contains("2 disks.example.com CSI driver is not installed on the node");
+  }
+
+  @Test
+  void aNewDirectoryGoesWhereItsRequestFits() {
+    StorageClass disks =
+        new StorageClassBuilder(StorageFixtures.waitForFirstConsumerClass("made"))
+            .withProvisioner(NodeDisk.DRIVER)
+            .build();
+    classes.add(disks);
+    claims.add(StorageFixtures.claim("data", "made"));
+    long request = Claims.bytes(claims.getFirst());
+    freeBytes.putAll(Map.of("a", Long.toString(request - 1), "b", Long.toString(request)));
+    assertThat(decide()).isEqualTo("b");
+
+    freeBytes.put("b", "0");
+    assertThat(decide()).contains("2 node(s) did not have enough free storage");
+
+    disks.getMetadata().setAnnotations(Map.of(NodeDisk.OVERCOMMIT, "true"));
+    assertThat(decide()).isIn("a", "b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COPYING, a", "STOPPING, .*is moving.*", "REVERTING, .*is moving.*", "CANCELLED, a"})
+  void aPodWaitsWhileItsVolumeIsClosedForAMove(VolumeMove.Phase phase, String decision) {
+    claims.add(StorageFixtures.bound("data", "v"));
+    PersistentVolume volume =
+        new PersistentVolumeBuilder(StorageFixtures.volume("v", "", "a"))
+            .editSpec()
+            .withNewCsi()
+            .withDriver(NodeDisk.DRIVER)
+            .withVolumeHandle("pvc-00000001")
+            .endCsi()
+            .endSpec()
+            .build();
+    volumes.add(
+        VolumeMove.start("a", "b", List.of("v"), new Random(1)).with(phase, "").writeTo(volume));
+    assertThat(decide()).matches(decision);
   }
 }

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.pressure.PressureCondition;
 import kontiki.node.kubelet.pressure.SignalObservation;
 import kontiki.node.kubelet.settings.EvictionSettings;
+import kontiki.node.kubelet.usage.VolumeUsageTracker.Overgrown;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.objects.Tolerations;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +70,14 @@ public final class EvictionManager implements PodAdmitHandler {
           .withEffect("NoSchedule")
           .build();
 
+  private static final String VOLUME_DISK_SIGNAL = "volumefs.available";
   private static final String REASON = "Evicted";
   private static final Logger LOG = LoggerFactory.getLogger(EvictionManager.class);
 
   private final EvictionSettings settings;
   private final StatsSource stats;
+  private final OvergrownVolumes volumes;
+  private final VolumeEvictions volumeEvictions = new VolumeEvictions();
   private final ResourceReclaimer reclaimer;
   private final InstantSource clock;
 
@@ -81,6 +86,11 @@ public final class EvictionManager implements PodAdmitHandler {
 
   /** UIDs of pods that were evicted for exceeding a storage limit and have not terminated yet. */
   private final Set<String> evictedOverLimit = new LinkedHashSet<>();
+
+  /**
+   * UIDs of pods that were evicted for filling the volumes' own disk and have not unmounted yet.
+   */
+  private final Set<String> evictedForVolume = new HashSet<>();
 
   private final Map<String, Long> evictionsBySignal = new ConcurrentHashMap<>();
 
@@ -127,10 +137,12 @@ public final class EvictionManager implements PodAdmitHandler {
   public EvictionManager(
       EvictionSettings settings,
       StatsSource stats,
+      OvergrownVolumes volumes,
       ResourceReclaimer reclaimer,
       InstantSource clock) {
     this.settings = settings;
     this.stats = stats;
+    this.volumes = volumes;
     this.reclaimer = reclaimer;
     this.clock = MonotonicClock.of(clock);
     Arrays.stream(EvictionSignal.values())
@@ -170,7 +182,10 @@ public final class EvictionManager implements PodAdmitHandler {
   public Duration synchronize() {
     updateConditions();
     try {
-      if (evictPodsOverLimit()) {
+      if (plan.worst().isEmpty()) {
+        volumeEvictions.reset();
+      }
+      if (evictPodsOverLimit() || evictPodsThatFillTheVolumeDisk()) {
         return SHORT_PERIOD;
       }
       if (plan.worst().filter(this::reclaim).isPresent()) {
@@ -202,7 +217,8 @@ public final class EvictionManager implements PodAdmitHandler {
   /** Reclaims resources for a crossed threshold, and returns whether to check again soon. */
   private boolean reclaim(ThresholdBreach breach) {
     // A count that finishes during the next call may be missing from its result.
-    boolean wasCounting = stats.isCounting();
+    boolean wasCounting = stats.isCounting() || volumes.isCounting();
+    List<Overgrown> overgrown = volumes.on(breach.signal());
     boolean isDisk = breach.signal().pressure() == PressureCondition.DISK;
     Set<DiskContent> content = isDisk ? stats.contentOf(breach.signal()) : Set.of();
     List<PodUsage> pods = stats.pods(_ -> true, content);
@@ -210,20 +226,31 @@ public final class EvictionManager implements PodAdmitHandler {
     if (!evicted.isEmpty() && clock.instant().isBefore(lastEvictionAt.plus(POD_CLEANUP_TIMEOUT))) {
       return true;
     }
+    boolean hasWriter =
+        pods.stream()
+            .anyMatch(pod ->
+                VolumeEvictions.volumeOf(pod, overgrown).isPresent()
+                    && !evicted.contains(uid(pod)));
     if (isDisk
         && (freeDiskSpace(breach, content)
-            || shouldWaitForVolumeCounts(wasCounting || stats.isCounting()))) {
+            || shouldWaitForVolumeCounts(
+                !hasWriter && (wasCounting || stats.isCounting() || volumes.isCounting())))) {
       return true;
     }
-    Optional<PodUsage> victim =
+    List<PodUsage> ranked =
         EvictionRanking.rank(breach.signal(), pods).stream()
             .filter(usage -> !evicted.contains(uid(usage)))
-            .findFirst();
+            .toList();
+    Optional<PodUsage> victim = volumeEvictions.choose(breach, ranked, overgrown);
     if (victim.isEmpty()) {
       // Memory can run out within seconds.
       return breach.signal().pressure() == PressureCondition.MEMORY;
     }
-    String message = EvictionRanking.message(breach, victim.get());
+    String message =
+        EvictionRanking.message(breach, victim.get())
+            + VolumeEvictions.volumeOf(victim.get(), overgrown)
+                .map(volume -> "Its " + volume.describe() + ". ")
+                .orElse("");
     long grace = breach.threshold().isHard() ? HARD_GRACE_SECONDS : settings.softGraceSeconds();
     evict(
         breach.signal().apiName(),
@@ -311,6 +338,38 @@ public final class EvictionManager implements PodAdmitHandler {
             breach.get().signal(),
             usage.pod(),
             new PodStatusInputs.StatusReason(REASON, breach.get().message(), true),
+            HARD_GRACE_SECONDS);
+      }
+    }
+    return any;
+  }
+
+  /**
+   * Evicts the pods of overgrown volumes from a disk that only volumes use, if it is nearly full.
+   */
+  private boolean evictPodsThatFillTheVolumeDisk() {
+    List<Overgrown> overgrown = volumes.fillingTheirOwnDisk();
+    Set<String> uids = new HashSet<>();
+    overgrown.forEach(volume -> uids.addAll(volume.podUids()));
+    evictedForVolume.retainAll(uids);
+    if (uids.isEmpty()) {
+      return false;
+    }
+    boolean any = false;
+    // A pod that waits for the volume stays, or its controller would replace it again and again.
+    Predicate<Pod> isWriter =
+        pod ->
+            uids.contains(pod.getMetadata().getUid()) && !StaticMirrorCriticalPods.isCritical(pod);
+    for (PodUsage usage : stats.pods(isWriter, Set.of())) {
+      if (!usage.containers().isEmpty() && evictedForVolume.add(uid(usage))) {
+        any = true;
+        String message =
+            "The disk of the node's volumes is nearly full, and the pod's %s. "
+                .formatted(VolumeEvictions.volumeOf(usage, overgrown).orElseThrow().describe());
+        evict(
+            VOLUME_DISK_SIGNAL,
+            usage.pod(),
+            new PodStatusInputs.StatusReason(REASON, message),
             HARD_GRACE_SECONDS);
       }
     }

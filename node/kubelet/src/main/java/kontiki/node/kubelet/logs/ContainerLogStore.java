@@ -145,6 +145,10 @@ public final class ContainerLogStore implements ContainerLogs {
     return directories.paths().logRoot();
   }
 
+  public Path archiveDirectory() {
+    return directories.archive();
+  }
+
   /** Returns a semaphore that is released when a pod without a namespace UID gets a log. */
   Semaphore podsWithoutNamespaceUid() {
     return podsWithoutNamespaceUid;

@@ -107,7 +107,7 @@ public final class NodeStatusReporter {
   }
 
   /** Returns the Node as the API server last sent it. */
-  Optional<Node> observedNode() {
+  public Optional<Node> observedNode() {
     return Optional.ofNullable(observedNode);
   }
 

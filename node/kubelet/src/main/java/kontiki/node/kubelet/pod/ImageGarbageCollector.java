@@ -142,6 +142,10 @@ public final class ImageGarbageCollector {
 
   /** Returns a path on each file system that has images. */
   public List<Path> filesystems() {
+    return filesystems(runtime);
+  }
+
+  public static List<Path> filesystems(CriRuntime runtime) {
     return runtime.imageFilesystems().stream()
         .map(disk -> Path.of(disk.getFsId().getMountpoint()))
         .filter(Files::exists)

@@ -2,10 +2,10 @@ package kontiki.node.kubelet.server;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import java.io.IOException;
+import kontiki.node.kubelet.usage.DiskUsageReporter;
 import kontiki.node.kubelet.volume.DeletedVolumeStore;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
-import kontiki.node.kubelet.volume.VolumeDiskReporter;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -20,7 +20,8 @@ public record DiskHandler(
     NodeDiskDriver disks,
     DeletedVolumeStore deleted,
     NodeVolumeRecycler recycler,
-    VolumeDiskReporter reporter) {
+    DiskUsageReporter reporter,
+    VolumeMoveHandler moves) {
   private static final int MAX_BODY_BYTES = 1 << 20;
 
   private interface Step {
@@ -30,7 +31,8 @@ public record DiskHandler(
 
   /**
    * Handles the controllers' {@code DELETE /disks/HANDLE}, {@code PUT /disks/HANDLE/from/HANDLE},
-   * {@code PUT /disks/HANDLE/restore/HANDLE} and {@code PUT /disks/recycle}.
+   * {@code PUT /disks/HANDLE/restore/HANDLE}, {@code PUT /disks/HANDLE/move} and {@code PUT
+   * /disks/recycle}.
    */
   void disk(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
     boolean isPut = exchange.method().equals("PUT");
@@ -38,6 +40,9 @@ public record DiskHandler(
     if (isPut && exchange.path().equals("/disks/recycle")) {
       PersistentVolume volume = kontiki.orchestrator.client.Json.read(body, PersistentVolume.class);
       exchange.respond(200, recycle(volume).body());
+      return;
+    } else if (isPut && path.length == 3 && NodeDisk.isHandle(path[1]) && path[2].equals("move")) {
+      moves.sync(exchange, path[1], parse(body));
       return;
     } else if (path.length != (isPut ? 4 : 2)
         || !NodeDisk.isHandle(path[1])
@@ -103,7 +108,16 @@ public record DiskHandler(
     if (!exchange.method().equals("GET") || !exchange.path().equals("/volumedisk")) {
       throw KubeletServer.notFound(exchange);
     }
-    KubeletServer.respondJson(exchange, Json.write(reporter.report().toJson()));
+    KubeletServer.respondJson(exchange, Json.write(reporter.volumeDisk().report().toJson()));
+  }
+
+  /** Handles the API server's {@code GET /diskusage}. With {@code all=true}, not only volumes. */
+  void usage(HttpExchange exchange) throws IOException {
+    if (!exchange.method().equals("GET") || !exchange.path().equals("/diskusage")) {
+      throw KubeletServer.notFound(exchange);
+    }
+    boolean isAll = exchange.query("all").orElse("").equals("true");
+    KubeletServer.respondJson(exchange, Json.write(reporter.report(isAll)));
   }
 
   private static JsonObject parse(byte[] body) {

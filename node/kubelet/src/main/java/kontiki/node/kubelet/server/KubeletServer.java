@@ -100,6 +100,10 @@ public final class KubeletServer implements AutoCloseable {
       String authorization =
           settings.server().acceptsTokens() ? exchange.header("authorization").orElse("") : "";
       RequestUser caller = access.authenticate(exchange.peerCertificates(), authorization);
+      if (path[0].equals("volumecopy")) {
+        routes.disks().moves().send(exchange, path, caller);
+        return;
+      }
       boolean health = List.of("/healthz", "/livez", "/readyz").contains(exchange.path());
       if (!health || exchange.peerCertificates().isEmpty()) {
         access.authorize(caller, exchange.method(), path[0]);
@@ -123,6 +127,7 @@ public final class KubeletServer implements AutoCloseable {
         case "stats" -> stats(exchange);
         case "disks" -> routes.disks().disk(exchange, path);
         case "volumedisk" -> routes.disks().volumeDisk(exchange);
+        case "diskusage" -> routes.disks().usage(exchange);
         case "deletedvolumes" -> routes.disks().deletedVolumes(exchange, path);
         case "containerLogs", "podfacts", "exec", "attach", "portForward" -> stream(exchange, path);
         case "statusz", "flagz" -> routes.diagnostics().page(exchange);

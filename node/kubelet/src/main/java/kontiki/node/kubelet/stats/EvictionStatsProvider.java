@@ -18,6 +18,7 @@ import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.kubelet.eviction.DiskContent;
 import kontiki.node.kubelet.eviction.EvictionManager;
 import kontiki.node.kubelet.eviction.PodUsage;
+import kontiki.node.kubelet.files.DiskUsage;
 import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.pressure.SignalObservation;

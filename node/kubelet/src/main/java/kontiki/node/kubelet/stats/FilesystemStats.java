@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.cri.pb.FilesystemUsage;
+import kontiki.node.kubelet.files.DiskUsage;
 import kontiki.node.kubelet.files.FilesystemSpace;
 
 /**

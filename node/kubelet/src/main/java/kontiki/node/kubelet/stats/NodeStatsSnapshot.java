@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.kubelet.files.DiskUsage;
 
 /** The stats of a node, its pods and their running containers at one point in time. */
 record NodeStatsSnapshot(Instant at, Optional<CpuMemoryUsage> node, List<PodStats> pods) {

@@ -16,6 +16,7 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerStats;
 import kontiki.node.cri.pb.ContainerStatsFilter;
+import kontiki.node.kubelet.files.DiskUsage;
 import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;

@@ -10,6 +10,7 @@ import java.util.Map;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.kubelet.csi.CsiVolumeStatsProvider;
+import kontiki.node.kubelet.files.DiskUsage;
 import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.KubeletConfig;

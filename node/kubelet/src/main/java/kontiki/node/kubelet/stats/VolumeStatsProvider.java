@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.node.kubelet.files.DiskUsage;
 import kontiki.node.kubelet.runtime.PodPaths;
 
 /** Provides the disk usage of a pod's node-local volumes. Thread-safe. */

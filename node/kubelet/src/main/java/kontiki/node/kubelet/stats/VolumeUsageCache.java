@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import kontiki.node.kubelet.files.DiskUsage;
 
 /**
  * Measures the disk usage of volumes without making the caller wait for large ones. The caller

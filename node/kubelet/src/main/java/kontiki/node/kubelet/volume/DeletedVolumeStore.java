@@ -41,7 +41,7 @@ public final class DeletedVolumeStore {
   /**
    * A kubelet without this feature deletes {@code .gone-*}, so a rollback leaves no data behind.
    */
-  static final String DIRECTORY = ".gone-kept";
+  public static final String DIRECTORY = ".gone-kept";
 
   static final int MAX_PER_NAMESPACE = 32;
   static final int MAX_PER_NODE = 512;
@@ -100,8 +100,26 @@ public final class DeletedVolumeStore {
   public synchronized void keep(String handle, VolumeOwner owner, long quotaBytes)
       throws IOException {
     Path volume = disks.resolve(NodeDiskDriver.requireValidHandle(handle));
+    if (add(volume, handle, ProjectQuotas.projectHandle(volume, handle), owner, false)) {
+      enforceLimits(owner.namespaceUid(), quotaBytes);
+    }
+  }
+
+  /**
+   * Like {@link #keep}, for the old copy of a moved volume. No limit applies to it, so that it does
+   * not push out the only copy of a deleted PVC.
+   */
+  public synchronized void keepMoved(MoveDirectory copy, VolumeOwner owner) throws IOException {
+    String project = ProjectQuotas.projectHandle(copy.volume(), copy.handle());
+    var _ = add(copy.path(), copy.ownHandle(), project, owner, true);
+  }
+
+  /** Returns whether it has taken the directory. */
+  private boolean add(
+      Path volume, String handle, String projectHandle, VolumeOwner owner, boolean hasMoved)
+      throws IOException {
     if (!maxAge.isPositive() || Files.notExists(volume)) {
-      return;
+      return false;
     }
     changes.release();
     Deleted entry;
@@ -111,9 +129,10 @@ public final class DeletedVolumeStore {
           new Deleted(
               Files.createTempDirectory(parent, handle + "-"),
               handle,
-              ProjectQuotas.projectHandle(volume, handle),
+              projectHandle,
               owner,
-              clock.instant());
+              clock.instant(),
+              hasMoved);
       entry.write();
       DurableFiles.sync(parent);
       DurableFiles.sync(disks);
@@ -123,18 +142,19 @@ public final class DeletedVolumeStore {
         throw failure;
       }
       LOG.warn("volume={} event=deleted-volume-not-kept error={}", handle, failure.toString());
-      return;
+      return false;
     }
     oldestFirst.add(entry);
     DurableFiles.sync(entry.directory());
     DurableFiles.sync(disks);
     LOG.info("volume={} event=deleted-volume-kept path={}", handle, entry.data());
-    enforceLimits(owner.namespaceUid(), quotaBytes);
+    return true;
   }
 
   private void enforceLimits(String namespaceUid, long quotaBytes) throws IOException {
+    List<Deleted> limited = oldestFirst.stream().filter(each -> !each.hasMoved()).toList();
     List<Deleted> newestFirst =
-        oldestFirst.reversed().stream().filter(each -> each.belongsTo(namespaceUid)).toList();
+        limited.reversed().stream().filter(each -> each.belongsTo(namespaceUid)).toList();
     long bytesLeft = quotaBytes;
     for (int i = 0; i < newestFirst.size(); i++) {
       bytesLeft = Math.max(-1, bytesLeft - newestFirst.get(i).owner().bytes());
@@ -143,7 +163,8 @@ public final class DeletedVolumeStore {
       }
     }
     List<FairShare.Item<Deleted>> items =
-        oldestFirst.stream()
+        limited.stream()
+            .filter(oldestFirst::contains)
             .map(each -> new FairShare.Item<>(each, each.owner().namespaceUid(), 1))
             .toList();
     for (Deleted each : FairShare.overBudget(items, MAX_PER_NODE)) {
@@ -271,7 +292,7 @@ public final class DeletedVolumeStore {
 
   /**
    * Frees space on the file system of a path: deletes what was already discarded, or else the
-   * oldest volume.
+   * oldest volume. The old copies of moved volumes go before all others.
    *
    * @return false if the store has nothing on that file system
    */
@@ -343,7 +364,9 @@ public final class DeletedVolumeStore {
   }
 
   private synchronized boolean discardOldest() throws IOException {
-    for (KeptVolume each : all()) {
+    List<KeptVolume> movedFirst = all();
+    movedFirst.sort(Comparator.comparing(each -> !each.hasMoved()));
+    for (KeptVolume each : movedFirst) {
       if (!each.needsPurge()) {
         discard(each, "disk-pressure");
         return true;
@@ -397,7 +420,7 @@ public final class DeletedVolumeStore {
     return Files.exists(disks) && isOnSameFilesystem(disks, filesystem);
   }
 
-  static boolean isOnSameFilesystem(Path one, Path other) throws IOException {
+  public static boolean isOnSameFilesystem(Path one, Path other) throws IOException {
     return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
   }
 

@@ -32,6 +32,11 @@ sealed interface KeptVolume permits KeptVolume.Deleted, ReplacedVolume {
     return !namespaceUid.isEmpty() && owner().namespaceUid().equals(namespaceUid);
   }
 
+  /** Returns whether it is the old copy of a volume that is now on another node. */
+  default boolean hasMoved() {
+    return false;
+  }
+
   /** Returns whether neither age nor disk pressure may delete it. */
   default boolean needsPurge() throws IOException {
     return false;
@@ -55,9 +60,17 @@ sealed interface KeptVolume permits KeptVolume.Deleted, ReplacedVolume {
         .contains("/" + end);
   }
 
-  /** The volume of a deleted PVC, in a directory that has a record and the data. */
+  /**
+   * The volume of a deleted PVC or the old copy of a moved one, in a directory that has a record
+   * and the data.
+   */
   record Deleted(
-      Path directory, String handle, String projectHandle, VolumeOwner owner, Instant time)
+      Path directory,
+      String handle,
+      String projectHandle,
+      VolumeOwner owner,
+      Instant time,
+      boolean hasMoved)
       implements KeptVolume {
     static final String RECORD = "record.json";
     static final String DATA = "data";
@@ -69,7 +82,8 @@ sealed interface KeptVolume permits KeptVolume.Deleted, ReplacedVolume {
           json.stringOrEmpty("volume"),
           json.stringOrEmpty("projectHandle"),
           VolumeOwner.of(json),
-          Instant.ofEpochMilli(json.integer("deletedMillis", 0)));
+          Instant.ofEpochMilli(json.integer("deletedMillis", 0)),
+          json.bool("moved"));
     }
 
     void write() throws IOException {
@@ -78,8 +92,14 @@ sealed interface KeptVolume permits KeptVolume.Deleted, ReplacedVolume {
               .toJson()
               .put("volume", handle)
               .put("projectHandle", projectHandle)
-              .put("deletedMillis", time.toEpochMilli());
+              .put("deletedMillis", time.toEpochMilli())
+              .put("moved", hasMoved);
       DurableFiles.write(directory.resolve(RECORD), Json.write(json));
+    }
+
+    @Override
+    public JsonObject describe(Duration maxAge) throws IOException {
+      return KeptVolume.super.describe(maxAge).putUnlessNull("moved", hasMoved ? true : null);
     }
 
     @Override

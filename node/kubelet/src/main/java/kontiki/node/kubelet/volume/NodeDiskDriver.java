@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import kontiki.base.files.DurableFiles;
 import kontiki.node.csi.CsiException;
@@ -44,16 +46,27 @@ public final class NodeDiskDriver implements CsiNodeService {
 
   private final Path root;
   private final Mounter mounts;
+  private final Usage usage;
   private final BackgroundVolumeTasks copies = new BackgroundVolumeTasks();
   private final VolumeCloner cloner = new VolumeCloner(DirectoryCopier::copyContents);
 
-  private NodeDiskDriver(Path root, Mounter mounts) {
+  /** Knows how much the volumes hold, where no project quota does. */
+  public interface Usage {
+    /** Returns the space of a volume as if its requested size were a limit, or empty if unknown. */
+    Optional<FilesystemSpace> spaceOf(String handle) throws IOException;
+
+    /** Throws if a pod that writes to the volume would take the space that others need. */
+    default void requireRoomToRun(String handle) throws IOException {}
+  }
+
+  private NodeDiskDriver(Path root, Mounter mounts, Usage usage) {
+    this.usage = usage;
     this.root = root;
     this.mounts = mounts;
   }
 
   /** Opens the volumes under a directory. Deletes leftovers, and logs any that it cannot. */
-  public static NodeDiskDriver open(Path root, Mounter mounts) throws IOException {
+  public static NodeDiskDriver open(Path root, Mounter mounts, Usage usage) throws IOException {
     String leftovers = "{" + DELETING_PREFIX + "pvc-," + CREATING_PREFIX + "}*";
     for (Path each : DirectoryListing.of(root, leftovers)) {
       try {
@@ -62,11 +75,12 @@ public final class NodeDiskDriver implements CsiNodeService {
         LOG.warn("path={} event=leftover-not-deleted error={}", each, failure.toString());
       }
     }
-    return new NodeDiskDriver(root, mounts);
+    return new NodeDiskDriver(root, mounts, usage);
   }
 
   /** Returns a volume's directory, creating it on first use. */
-  private Path ensureDirectory(String handle, String mode) throws IOException {
+  public Path ensureDirectory(String handle, Map<String, String> attributes) throws IOException {
+    String mode = attributes.getOrDefault(NodeDisk.MODE, DEFAULT_MODE);
     if (!NodeDisk.isMode(mode)) {
       throw new IOException("the volume's mode \"" + mode + "\" is not an octal mode such as 0770");
     }
@@ -87,6 +101,9 @@ public final class NodeDiskDriver implements CsiNodeService {
   private Path create(String handle, VolumeInitializer initializer) throws IOException {
     Path directory = root.resolve(requireValidHandle(handle));
     if (Files.notExists(directory)) {
+      if (MoveDirectory.isTaken(directory)) {
+        throw new IOException("the volume " + handle + " is moving or has moved to another node");
+      }
       Path hidden = Files.createTempDirectory(Files.createDirectories(root), CREATING_PREFIX);
       try {
         initializer.create(hidden.resolve(handle));
@@ -173,9 +190,9 @@ public final class NodeDiskDriver implements CsiNodeService {
     Path target = Path.of(request.getTargetPath());
     runOrThrow(() -> {
       if (!mounts.isMounted(target)) {
+        usage.requireRoomToRun(request.getVolumeId());
         Files.createDirectories(target);
-        String mode = request.getVolumeContextOrDefault(NodeDisk.MODE, DEFAULT_MODE);
-        mounts.bind(ensureDirectory(request.getVolumeId(), mode), target);
+        mounts.bind(ensureDirectory(request.getVolumeId(), request.getVolumeContextMap()), target);
       }
     });
   }
@@ -185,12 +202,15 @@ public final class NodeDiskDriver implements CsiNodeService {
     runOrThrow(() -> mounts.unmountBelow(Path.of(request.getTargetPath())));
   }
 
-  /** The kernel reports the space in the directory's quota, if any, or else on the whole disk. */
+  /** For a volume that is not measured, the kernel reports its quota, or else the whole disk. */
   @Override
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
     var response = NodeGetVolumeStatsResponse.newBuilder();
     runOrThrow(() -> {
-      FilesystemSpace disk = FilesystemSpace.of(Path.of(request.getVolumePath()));
+      FilesystemSpace disk =
+          usage
+              .spaceOf(request.getVolumeId())
+              .orElse(FilesystemSpace.of(Path.of(request.getVolumePath())));
       response.addUsage(
           VolumeUsage.newBuilder()
               .setUnit(VolumeUsage.Unit.BYTES)
@@ -211,7 +231,11 @@ public final class NodeDiskDriver implements CsiNodeService {
     try {
       action.run();
     } catch (IOException failed) {
-      throw new CsiException(Status.Code.INTERNAL, failed.toString());
+      // Users read the message in an event. That of a subclass is often only a path.
+      boolean isSentence = failed.getClass() == IOException.class;
+      throw new CsiException(
+          Status.Code.INTERNAL,
+          isSentence ? String.valueOf(failed.getMessage()) : failed.toString());
     }
   }
 

@@ -45,17 +45,17 @@ public final class ProjectQuotas {
   }
 
   /** Returns the handle from which a volume's project ID was derived: its own, unless restored. */
-  static String projectHandle(Path volume, String handle) throws IOException {
+  public static String projectHandle(Path volume, String handle) throws IOException {
     Path file = projectFile(volume);
     return Files.exists(file) ? Files.readString(file) : handle;
   }
 
   /** A restored volume has a new handle, but its files stay in their project. */
-  static void recordProjectHandle(Path volume, String projectHandle) throws IOException {
+  public static void recordProjectHandle(Path volume, String projectHandle) throws IOException {
     DurableFiles.write(projectFile(volume), projectHandle.getBytes(StandardCharsets.UTF_8));
   }
 
-  static Path projectFile(Path volume) {
+  public static Path projectFile(Path volume) {
     return volume.resolveSibling(".project-" + volume.getFileName());
   }
 

@@ -78,7 +78,7 @@ public final class VolumeFixture implements AutoCloseable {
             "pause",
             "/",
             KubeletSettings.DEFAULT);
-    disks = NodeDiskDriver.open(directory.resolve("disks"), mounts);
+    disks = NodeDiskDriver.open(directory.resolve("disks"), mounts, _ -> Optional.empty());
     drivers =
         new CsiManager(
             config,

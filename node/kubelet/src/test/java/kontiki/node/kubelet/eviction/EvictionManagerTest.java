@@ -22,6 +22,7 @@ import kontiki.node.kubelet.pressure.EvictionThreshold;
 import kontiki.node.kubelet.pressure.SignalObservation;
 import kontiki.node.kubelet.pressure.ThresholdValue;
 import kontiki.node.kubelet.settings.EvictionSettings;
+import kontiki.node.kubelet.usage.VolumeUsageTracker.Overgrown;
 import org.junit.jupiter.api.Test;
 
 /** Tests eviction while a pod's volume usage is still being measured. */
@@ -38,6 +39,7 @@ class EvictionManagerTest {
   private boolean hasUnusedImages = true;
   private long unusedImageBytes;
   private boolean isReleasingSpace;
+  private List<Overgrown> overgrown = List.of();
   private Set<DiskContent> content = EnumSet.allOf(DiskContent.class);
 
   private final class FakeNode
@@ -110,6 +112,23 @@ class EvictionManagerTest {
     }
   }
 
+  private final class FakeVolumes implements OvergrownVolumes {
+    @Override
+    public List<Overgrown> on(EvictionSignal signal) {
+      return signal == EvictionSignal.NODE_DISK ? overgrown : List.of();
+    }
+
+    @Override
+    public boolean isCounting() {
+      return false;
+    }
+
+    @Override
+    public List<Overgrown> fillingTheirOwnDisk() {
+      return List.of();
+    }
+  }
+
   private static PodUsage use(String uid, long bytes) {
     Pod pod =
         new PodBuilder()
@@ -132,7 +151,7 @@ class EvictionManagerTest {
             .toList();
     EvictionSettings settings = new EvictionSettings(thresholds, Duration.ZERO, 0);
     EvictionManager evictor =
-        new EvictionManager(settings, new FakeNode(), new FakeNode(), () -> now);
+        new EvictionManager(settings, new FakeNode(), new FakeVolumes(), new FakeNode(), () -> now);
     evictor.synchronize();
     return evictor;
   }
@@ -288,5 +307,13 @@ class EvictionManagerTest {
     evictor.synchronize();
     assertThat(evicted).hasSize(1);
     finished.complete(null);
+  }
+
+  @Test
+  void thePodOfAnOvergrownVolumeGoesFirst() {
+    overgrown = List.of(new Overgrown("pvc-1", 60, 10, Set.of("small")));
+    freeDisk = 5;
+    evictorUnderPressure(EvictionSignal.NODE_DISK);
+    assertThat(evicted).containsExactly("small");
   }
 }

@@ -74,7 +74,7 @@ class PvcVolumesTest {
   }
 
   private NodeDiskDriver disks() throws IOException {
-    return NodeDiskDriver.open(directory.resolve("disks"), mounts);
+    return NodeDiskDriver.open(directory.resolve("disks"), mounts, _ -> Optional.empty());
   }
 
   private Path volumePath() throws IOException {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.files.DeepTree;
+import kontiki.node.kubelet.files.DiskUsage;
 import kontiki.node.kubelet.files.TreeDeleter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

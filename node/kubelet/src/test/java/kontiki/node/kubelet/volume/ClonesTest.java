@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
@@ -35,7 +36,7 @@ class ClonesTest {
   }
 
   private NodeDiskDriver disks() throws IOException {
-    return NodeDiskDriver.open(root, new NoOpMounts());
+    return NodeDiskDriver.open(root, new NoOpMounts(), _ -> Optional.empty());
   }
 
   private void copy() throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.mount.LinuxMounter;
@@ -37,7 +38,7 @@ class DeletedVolumeStoreTest {
   }
 
   private void restart(Duration maxAge) throws IOException {
-    NodeDiskDriver.open(disks, new LinuxMounter());
+    NodeDiskDriver.open(disks, new LinuxMounter(), _ -> Optional.empty());
     store = DeletedVolumeStore.open(disks, maxAge, clock);
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.node.kubelet.files.DeepTree;
@@ -114,7 +115,8 @@ class PersistentDataTest {
     mounts.mountTmpfs(stuck, null);
     Path deep = Files.createDirectories(directory.resolve("disks/.gone-" + CLONE));
     DeepTree.create(deep, 30);
-    NodeDiskDriver disks = NodeDiskDriver.open(directory.resolve("disks"), mounts);
+    NodeDiskDriver disks =
+        NodeDiskDriver.open(directory.resolve("disks"), mounts, _ -> Optional.empty());
     assertThat(deep).doesNotExist();
     mounts.unmountBelow(stuck);
     disks.delete(DISK);

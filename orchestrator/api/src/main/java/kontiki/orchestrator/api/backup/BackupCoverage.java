@@ -1,5 +1,6 @@
 package kontiki.orchestrator.api.backup;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +15,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * the metrics agree. Pure.
  */
 public final class BackupCoverage {
+  /** The Lease in {@code kube-system} that a control plane holds while it takes a backup. */
+  public static final String LEASE = "kontiki-backup";
+
+  /** How long that Lease lasts without a renewal. */
+  public static final Duration LEASE_DURATION = Duration.ofMinutes(1);
+
   /** The label of a PVC, a workload or a pod whose data needs no copy. */
   public static final String EXCLUDE = "velero.io/exclude-from-backup";
 

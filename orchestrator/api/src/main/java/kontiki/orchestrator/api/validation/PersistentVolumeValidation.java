@@ -157,7 +157,10 @@ final class PersistentVolumeValidation {
     if (!Objects.equals(spec.value("volumeMode"), before.get("volumeMode"))) {
       volume.invalid("volumeMode", spec.value("volumeMode"), ValidatedObjectView.IMMUTABLE);
     }
-    if (before.has("nodeAffinity") && !isSameAffinity(spec.fields(), before)) {
+    // A volume of the default StorageClass can move to another node.
+    boolean canMove =
+        "node-disk.kontiki.io".equals(before.stringAt("csi", "driver")) && spec.has("nodeAffinity");
+    if (before.has("nodeAffinity") && !canMove && !isSameAffinity(spec.fields(), before)) {
       volume.invalid(
           "nodeAffinity",
           spec.value("nodeAffinity"),

@@ -46,7 +46,10 @@ public final class NodeAuthorizer implements Authorizer {
           authorizeReferenced(node, request, List.of("update", "patch"));
       case "/serviceaccounts/token" -> authorizeReferenced(node, request, List.of("create"));
       case "/persistentvolumes" ->
-          authorizeGet(node, request, graph.usesVolume(node, request.name()));
+          authorizeGet(
+              node,
+              request,
+              graph.isNodeDiskVolume(request.name()) || graph.usesVolume(node, request.name()));
       case "storage.k8s.io/volumeattachments" ->
           authorizeGet(node, request, graph.hasAttachment(node, request.name()));
       case "resource.k8s.io/resourceslices" -> authorizeResourceSlice(node, request);

@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.authorization;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
@@ -20,6 +21,8 @@ public record NodeObjectGraph(
     WatchCache attachments,
     WatchCache slices,
     WatchCache certificateRequests) {
+  private static final Pattern NODE_DISK_VOLUME = Pattern.compile("pvc-[0-9a-f-]{36}");
+
   /** The volume source fields that reference secrets a kubelet needs for mounting. */
   private static final List<String> SECRET_REF_FIELDS =
       List.of("secretRef", "nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef");
@@ -66,6 +69,18 @@ public record NodeObjectGraph(
   /** Returns whether a pod on the node uses a PVC that is bound to the PV. */
   boolean usesVolume(String node, String volume) {
     return anyVolume(node, volume::equals);
+  }
+
+  /**
+   * Returns whether a PV is a directory on some node's disk, or has such a name and is gone. A node
+   * that has a copy of the directory reads the PV to learn whether that copy is the volume. The
+   * name has the UID of a PVC, which a node cannot guess.
+   */
+  boolean isNodeDiskVolume(String name) {
+    CachedObject volume = volumes.getByName(name);
+    return NODE_DISK_VOLUME.matcher(name).matches()
+        && (volume == null
+            || "node-disk.kontiki.io".equals(volume.tree().stringAt("spec", "csi", "driver")));
   }
 
   private boolean isVolumeSecret(String node, String namespace, String secret) {

@@ -41,6 +41,10 @@ public record RequestInfo(
   private static final Pattern DELETED_VOLUMES =
       Pattern.compile("/deletedvolumes/v1(?:/namespaces/([^/]+))?");
 
+  private static final String VOLUME_USAGE_PREFIX = "/volumeusage/";
+  private static final Pattern VOLUME_USAGE =
+      Pattern.compile("/volumeusage/v1(?:/namespaces/([^/]+))?");
+
   private static RequestInfo path(String method, String path) {
     return new RequestInfo(path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "");
   }
@@ -52,6 +56,9 @@ public record RequestInfo(
     }
     if (path.startsWith(DELETED_VOLUMES_PREFIX)) {
       return deletedVolumes(method, path);
+    }
+    if (path.startsWith(VOLUME_USAGE_PREFIX)) {
+      return volumeUsage(method, path);
     }
     if (path.startsWith(POD_FACTS_PREFIX)) {
       return podFacts(method, path);
@@ -126,6 +133,17 @@ public record RequestInfo(
     return new RequestInfo(path, true, verb, "", "v1", namespace, "persistentvolumeclaims", "", "");
   }
 
+  /** The usage of volumes is read with the right to list PVCs. */
+  private static RequestInfo volumeUsage(String method, String path) {
+    Matcher parts = VOLUME_USAGE.matcher(path);
+    if (!parts.matches() || !method.equals("GET")) {
+      return path(method, path);
+    }
+    String namespace = Objects.requireNonNullElse(parts.group(1), "");
+    return new RequestInfo(
+        path, true, "list", "", "v1", namespace, "persistentvolumeclaims", "", "");
+  }
+
   /** The facts of a pod need the right to read its logs. */
   private static RequestInfo podFacts(String method, String path) {
     Matcher parts = POD_FACTS.matcher(path);
@@ -137,6 +155,10 @@ public record RequestInfo(
 
   public boolean isForPodFacts() {
     return resourceRequest && path.startsWith(POD_FACTS_PREFIX);
+  }
+
+  public boolean isForVolumeUsage() {
+    return resourceRequest && path.startsWith(VOLUME_USAGE_PREFIX);
   }
 
   public boolean isForDeletedVolumes() {

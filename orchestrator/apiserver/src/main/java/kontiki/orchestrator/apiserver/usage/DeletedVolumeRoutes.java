@@ -125,6 +125,7 @@ public final class DeletedVolumeRoutes implements RequestDispatcher.PathRoute {
   private JsonObject list(String namespaceUid, Map<String, String> namespaceUids)
       throws InterruptedException {
     JsonArray items = new JsonArray();
+    JsonArray moved = new JsonArray();
     JsonArray failedNodes = new JsonArray();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       TreeMap<String, Future<List<JsonObject>>> responses = new TreeMap<>();
@@ -137,8 +138,10 @@ public final class DeletedVolumeRoutes implements RequestDispatcher.PathRoute {
           for (JsonObject item : response.getValue().get()) {
             String uid = namespaceUids.get(item.stringOrEmpty("pvc", "metadata", "namespace"));
             boolean restorable = item.stringOrEmpty("namespaceUid").equals(uid);
-            if ((restorable || namespaceUid.isEmpty()) && items.size() < MAX_ITEMS) {
-              items.append(item.put("node", response.getKey()).put("restorable", restorable));
+            // A client that looks for the data of a deleted PVC must not find an outdated copy.
+            JsonArray list = item.bool("moved") ? moved : items;
+            if ((restorable || namespaceUid.isEmpty()) && list.size() < MAX_ITEMS) {
+              list.append(item.put("node", response.getKey()).put("restorable", restorable));
             }
           }
         } catch (ExecutionException e) {
@@ -151,6 +154,7 @@ public final class DeletedVolumeRoutes implements RequestDispatcher.PathRoute {
       }
     }
     return JsonObject.of("kind", "DeletedVolumeList", "items", items, "failedNodes", failedNodes)
+        .put("moved", moved)
         .put("truncated", items.size() == MAX_ITEMS);
   }
 

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.cli.history;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,11 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
       return json.has("replaces");
     }
 
+    /** Returns why the node keeps the data: deleted, replaced or moved. */
+    public String reason() {
+      return isReplaced() ? "replaced" : json.bool("moved") ? "moved" : "deleted";
+    }
+
     String pvcUid() {
       return VolumeOwner.of(json).pvcUid();
     }
@@ -109,7 +115,18 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
   }
 
   public Listing list() {
+    return list(false);
+  }
+
+  /** Like {@link #list}, but also with the old copies of volumes that have moved. */
+  public Listing listWithMoved() {
+    return list(true);
+  }
+
+  private Listing list(boolean withMoved) {
     JsonObject response = session.get(path());
+    List<JsonObject> items = new ArrayList<>(response.objects("items"));
+    items.addAll(withMoved ? response.objects("moved") : List.of());
     List<String> failed = response.strings("failedNodes");
     String warning = response.bool("truncated") ? "the list is too long to show whole" : "";
     if (!failed.isEmpty()) {
@@ -118,7 +135,7 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
               + String.join(", ", failed);
     }
     return new Listing(
-        response.objects("items").stream()
+        items.stream()
             .map(DeletedVolume::new)
             .sorted(Comparator.comparing(DeletedVolume::deleted))
             .toList(),

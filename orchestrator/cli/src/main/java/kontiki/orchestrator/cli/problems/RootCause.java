@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.cli.problems.checks.Diagnosis;
+import kontiki.orchestrator.cli.problems.checks.DiskChecks;
 import kontiki.orchestrator.cli.problems.checks.ObjectName;
 import kontiki.orchestrator.cli.problems.checks.Problem;
 import kontiki.orchestrator.cli.problems.checks.ProblemContext;
@@ -45,7 +46,9 @@ public record RootCause(List<ProblemGroup> groups, Diagnosis diagnosis, ProblemC
   /** The control plane has its leases and settings in kube-system. */
   private static boolean isInScope(Problem problem, ProblemScope scope) {
     ObjectName object = problem.object();
+    // A disk is checked only if it has a volume of these namespaces, or the cluster is checked.
     return scope.contains(object)
+        || problem.name().equals(DiskChecks.FULL)
         || (scope.withCluster()
             && object.namespace().equals("kube-system")
             && List.of("Lease", "ConfigMap").contains(object.type()));

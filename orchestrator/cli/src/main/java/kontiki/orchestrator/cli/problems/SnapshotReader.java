@@ -22,10 +22,12 @@ import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.problems.checks.BackupChecks;
 import kontiki.orchestrator.cli.problems.checks.ClusterSnapshot;
+import kontiki.orchestrator.cli.problems.checks.DiskChecks;
 import kontiki.orchestrator.cli.problems.checks.Needs;
 import kontiki.orchestrator.cli.problems.checks.ObjectName;
 import kontiki.orchestrator.cli.problems.checks.ObjectTrimmer;
 import kontiki.orchestrator.cli.problems.checks.UnreadableObjectProblem;
+import kontiki.orchestrator.cli.volume.VolumeUsageList;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.objects.settings.SettingChecker;
 
@@ -99,6 +101,7 @@ public final class SnapshotReader {
     }
     readCustomResources(withCluster);
     readUnreadableObjects();
+    readDiskUsage(withCluster);
     if (!withCluster
         && ofKind("PersistentVolumeClaim")
             .anyMatch(pvc -> "Pending".equals(pvc.stringAt("status", "phase")))) {
@@ -272,6 +275,31 @@ public final class SnapshotReader {
     } catch (ApiException e) {
       if (!e.isForbidden() && !e.isNotFound()) {
         skip("unreadable objects", e);
+      }
+    }
+  }
+
+  /** What fills a disk costs each node more to find out, so that is asked only if one is full. */
+  private void readDiskUsage(boolean withCluster) {
+    boolean hasPressure =
+        ofKind("Node")
+            .flatMap(node -> node.objectOrEmpty("status").objects("conditions").stream())
+            .anyMatch(each ->
+                "DiskPressure".equals(each.get("type")) && "True".equals(each.get("status")));
+    if (ofKind("PersistentVolumeClaim").findAny().isEmpty() && !(withCluster && hasPressure)) {
+      return;
+    }
+    try {
+      var checks = new DiskChecks(VolumeUsageList.read(session, namespace));
+      objects.add(checks.toSnapshotObject());
+      if (withCluster && (hasPressure || checks.hasFullDisk())) {
+        objects.set(
+            objects.size() - 1,
+            new DiskChecks(VolumeUsageList.readWithDisks(session)).toSnapshotObject());
+      }
+    } catch (ApiException e) {
+      if (!e.isNotFound() && !e.isForbidden()) {
+        skip(VOLUME_USAGE, e);
       }
     }
   }

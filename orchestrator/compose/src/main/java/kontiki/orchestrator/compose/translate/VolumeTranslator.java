@@ -16,6 +16,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.load.ProjectFiles;
+import kontiki.orchestrator.objects.volume.NodeDisk;
 
 /** Adds one service's volumes, secrets and configs to its pod. Not thread-safe. */
 public final class VolumeTranslator {
@@ -168,6 +169,11 @@ public final class VolumeTranslator {
     spec.ensureObject("resources").ensureObject("requests").put("storage", size);
     ProjectObject pvc = service.newObject(ObjectKind.PVC, name, "spec", spec);
     pvc.json().ensureObject("metadata").ensureObject("labels").remove(ObjectNames.SERVICE_LABEL);
+    // Docker's volumes have no size, so the request says nothing about the space that they need.
+    pvc.json()
+        .ensureObject("metadata")
+        .ensureObject("annotations")
+        .put(NodeDisk.OVERCOMMIT, "true");
     return pvc;
   }
 

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.objects.LabelSelectors;
 import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.objects.volume.DataSource;
 import kontiki.orchestrator.objects.volume.NodeDisk;
@@ -26,8 +25,6 @@ import kontiki.orchestrator.objects.volume.VolumeMatch;
 record LocalPvProvisioningPlanner(
     Function<String, Optional<PersistentVolumeClaim>> claims,
     Function<String, Optional<PersistentVolume>> volumes) {
-  private static final String HOSTNAME = "kubernetes.io/hostname";
-
   sealed interface Outcome {}
 
   record Provision(PersistentVolume volume) implements Outcome {}
@@ -120,7 +117,7 @@ record LocalPvProvisioningPlanner(
     return new Provision(
         new PersistentVolumeBuilder(empty)
             .editMetadata()
-            .addToAnnotations(NodeDiskStep.RESTORE_OF, source.name())
+            .addToAnnotations(NodeDisk.RESTORE_OF, source.name())
             .addToAnnotations(NodeDisk.HAS_DATA, "true")
             .endMetadata()
             .build());
@@ -155,7 +152,7 @@ record LocalPvProvisioningPlanner(
     return new Provision(
         new PersistentVolumeBuilder(empty)
             .editMetadata()
-            .addToAnnotations(NodeDiskStep.COPY_OF, handle.get())
+            .addToAnnotations(NodeDisk.COPY_OF, handle.get())
             .endMetadata()
             .build());
   }
@@ -163,42 +160,31 @@ record LocalPvProvisioningPlanner(
   private static PersistentVolume buildVolume(
       PersistentVolumeClaim claim, StorageClass storageClass, Node node) {
     String name = NodeDisk.handle(claim);
-    String host = LabelSelectors.labels(node).getOrDefault(HOSTNAME, node.getMetadata().getName());
-    return new PersistentVolumeBuilder()
-        .withNewMetadata()
-        .withName(name)
-        .addToAnnotations(PersistentVolumeController.PROVISIONED_BY, NodeDisk.DRIVER)
-        .addToAnnotations(Claims.SELECTED_NODE, node.getMetadata().getName())
-        .withFinalizers(NodeDiskStep.FINALIZER)
-        .endMetadata()
-        .withNewSpec()
-        .withCapacity(claim.getSpec().getResources().getRequests())
-        .withAccessModes(claim.getSpec().getAccessModes())
-        .withVolumeMode("Filesystem")
-        .withStorageClassName(storageClass.getMetadata().getName())
-        .withVolumeAttributesClassName(
-            Optional.ofNullable(claim.getSpec().getVolumeAttributesClassName())
-                .filter(attributes -> !attributes.isEmpty())
-                .orElse(null))
-        .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
-        .withClaimRef(VolumeMatch.reference(claim))
-        .withNewCsi()
-        .withDriver(NodeDisk.DRIVER)
-        .withVolumeHandle(name)
-        .withVolumeAttributes(parameters(storageClass))
-        .endCsi()
-        .withNewNodeAffinity()
-        .withNewRequired()
-        .addNewNodeSelectorTerm()
-        .addNewMatchExpression()
-        .withKey(HOSTNAME)
-        .withOperator("In")
-        .withValues(host)
-        .endMatchExpression()
-        .endNodeSelectorTerm()
-        .endRequired()
-        .endNodeAffinity()
-        .endSpec()
-        .build();
+    PersistentVolume volume =
+        new PersistentVolumeBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .addToAnnotations(PersistentVolumeController.PROVISIONED_BY, NodeDisk.DRIVER)
+            .withFinalizers(NodeDiskStep.FINALIZER)
+            .endMetadata()
+            .withNewSpec()
+            .withCapacity(claim.getSpec().getResources().getRequests())
+            .withAccessModes(claim.getSpec().getAccessModes())
+            .withVolumeMode("Filesystem")
+            .withStorageClassName(storageClass.getMetadata().getName())
+            .withVolumeAttributesClassName(
+                Optional.ofNullable(claim.getSpec().getVolumeAttributesClassName())
+                    .filter(attributes -> !attributes.isEmpty())
+                    .orElse(null))
+            .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
+            .withClaimRef(VolumeMatch.reference(claim))
+            .withNewCsi()
+            .withDriver(NodeDisk.DRIVER)
+            .withVolumeHandle(name)
+            .withVolumeAttributes(parameters(storageClass))
+            .endCsi()
+            .endSpec()
+            .build();
+    return NodeDisk.onNode(volume, node);
   }
 }

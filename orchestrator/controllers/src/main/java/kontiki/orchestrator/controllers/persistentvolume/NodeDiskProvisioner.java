@@ -31,6 +31,7 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.objects.volume.NodeDisk;
 import kontiki.orchestrator.objects.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +66,8 @@ public final class NodeDiskProvisioner extends Controller {
 
   /** Where the data of a new volume comes from. */
   private enum Source {
-    CLONE(NodeDiskStep.COPY_OF, "from", "copy"),
-    DELETED_VOLUME(NodeDiskStep.RESTORE_OF, "restore", "restore");
+    CLONE(NodeDisk.COPY_OF, "from", "copy"),
+    DELETED_VOLUME(NodeDisk.RESTORE_OF, "restore", "restore");
 
     final String annotation;
     final String path;
@@ -206,7 +207,7 @@ public final class NodeDiskProvisioner extends Controller {
         return populate(volume, Source.CLONE, Map.of());
       }
       case RESTORE -> {
-        if (VolumeOwnerRecorder.owner(volume).isEmpty()) {
+        if (VolumeOwner.recordedOn(volume).isEmpty()) {
           return owners.record(volume) ? null : RESYNC_PERIOD;
         }
         return populate(volume, Source.DELETED_VOLUME, owners.requestBody(volume));
@@ -238,7 +239,7 @@ public final class NodeDiskProvisioner extends Controller {
   /** Returns whether a container has used the volume and the PV is not yet annotated as used. */
   private boolean isNewlyUsed(PersistentVolume volume) {
     var claim = volume.getSpec().getClaimRef();
-    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    String node = NodeDisk.node(volume);
     return NodeDisk.handle(volume).isPresent()
         && !NodeDisk.hasData(volume)
         && VolumeMatch.phase(volume).equals("Bound")
@@ -272,7 +273,7 @@ public final class NodeDiskProvisioner extends Controller {
    * Asks the node to fill a new volume. It returns 409 until the data is there and synced to disk.
    */
   private @Nullable Duration populate(PersistentVolume volume, Source kind, Object body) {
-    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    String node = NodeDisk.node(volume);
     String source = Claims.annotation(volume.getMetadata(), kind.annotation);
     HasMetadata eventTarget =
         Optional.ofNullable(volume.getSpec().getClaimRef())
@@ -305,7 +306,7 @@ public final class NodeDiskProvisioner extends Controller {
   }
 
   private void deleteDirectory(PersistentVolume volume) {
-    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    String node = NodeDisk.node(volume);
     // There is nothing to delete if the node was removed, or if a manually created PV names no
     // node.
     if (!node.isEmpty() && nodes.find(node).isPresent()) {

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.objects.volume.NodeDisk;
 import kontiki.orchestrator.objects.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.VolumeMove;
 
 /** The next action for a node-local PV. Pure. */
 enum NodeDiskStep {
@@ -17,7 +18,7 @@ enum NodeDiskStep {
   /** Ask the node to move a deleted volume's data to this PV. */
   RESTORE,
   DELETE,
-  /** Delay deletion, because a clone is still being copied from this PV. */
+  /** Delay deletion, because the PV is moving, or a clone is still being copied from it. */
   WAIT,
   /** Delete the directory unless it is retained, then remove the finalizer. */
   REMOVE_FINALIZER,
@@ -25,18 +26,6 @@ enum NodeDiskStep {
 
   /** The finalizer on every PV that has, or may have, a directory on its node. */
   static final String FINALIZER = NodeDisk.DRIVER + "/directory";
-
-  /**
-   * The annotation that holds a clone's source handle until the copy completes. The clone is not
-   * bound until then.
-   */
-  static final String COPY_OF = NodeDisk.DRIVER + "/to-be-copied-from";
-
-  /**
-   * The annotation that holds the handle of a deleted volume until its data has been moved to this
-   * PV, which is not bound until then. A tenant chose the handle, so the node must check its owner.
-   */
-  static final String RESTORE_OF = NodeDisk.DRIVER + "/to-be-restored-from";
 
   /**
    * Returns the next step for a PV.
@@ -54,7 +43,8 @@ enum NodeDiskStep {
       if (!hasFinalizer || VolumeMatch.phase(volume).equals("Bound")) {
         return NOTHING;
       }
-      return all.get().stream().map(NodeDiskStep::source).anyMatch(handle.get()::equals)
+      return VolumeMove.of(volume).filter(move -> !move.phase().isDecided()).isPresent()
+              || all.get().stream().map(NodeDiskStep::source).anyMatch(handle.get()::equals)
           ? WAIT
           : REMOVE_FINALIZER;
     }
@@ -72,13 +62,13 @@ enum NodeDiskStep {
 
   /** Returns the handle of the deleted volume still to be restored, or an empty string. */
   static String restoreSource(PersistentVolume volume) {
-    String source = Claims.annotation(volume.getMetadata(), RESTORE_OF);
+    String source = Claims.annotation(volume.getMetadata(), NodeDisk.RESTORE_OF);
     return NodeDisk.isHandle(source) ? source : "";
   }
 
   /** Returns the handle of the volume still to be copied to this clone, or an empty string. */
   static String source(PersistentVolume volume) {
-    String source = Claims.annotation(volume.getMetadata(), COPY_OF);
+    String source = Claims.annotation(volume.getMetadata(), NodeDisk.COPY_OF);
     return NodeDisk.isHandle(source) ? source : "";
   }
 

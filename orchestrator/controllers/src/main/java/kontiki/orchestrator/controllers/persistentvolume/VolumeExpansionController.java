@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.Optional;
+import kontiki.base.text.Units;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
@@ -73,6 +74,7 @@ public final class VolumeExpansionController extends Controller {
               .addToCapacity("storage", requested)
               .endSpec()
               .build());
+      warnIfDiskIsTooSmall(claim, volume);
     }
     claims.updateStatus(
         new PersistentVolumeClaimBuilder(claim)
@@ -80,5 +82,22 @@ public final class VolumeExpansionController extends Controller {
             .addToCapacity("storage", requested)
             .endStatus()
             .build());
+  }
+
+  private void warnIfDiskIsTooSmall(PersistentVolumeClaim claim, PersistentVolume before) {
+    long growth = Claims.bytes(claim) - Claims.storage(before.getSpec().getCapacity());
+    String node = NodeDisk.node(before);
+    cluster
+        .nodes
+        .store()
+        .get(node)
+        .flatMap(NodeDisk::freeBytes)
+        .filter(free -> free < growth)
+        .ifPresent(free ->
+            events.warning(
+                claim,
+                "ExpansionAddsNoSpace",
+                "The request has grown by %s, but node %s has only %s left for all of its volumes, and a larger request adds no space. Free some there, or move the volume with 'kontiki ctl move'"
+                    .formatted(Units.formatSize(growth), node, Units.formatSize(free))));
   }
 }

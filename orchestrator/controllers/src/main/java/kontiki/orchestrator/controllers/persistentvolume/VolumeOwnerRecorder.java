@@ -37,16 +37,6 @@ record VolumeOwnerRecorder(
   private static final Pattern NOT_RECORDED =
       Pattern.compile("(pv|volume|volume\\.beta|kubectl)\\.kubernetes\\.io/.*");
 
-  /** Returns the recorded owner, unless the PV has been given to another PVC since. */
-  static Optional<VolumeOwner> owner(PersistentVolume volume) {
-    String json = Claims.annotation(volume.getMetadata(), NodeDisk.OWNER);
-    var claim = volume.getSpec().getClaimRef();
-    return json.isEmpty() || claim == null
-        ? Optional.empty()
-        : Optional.of(VolumeOwner.of(Json.parseObject(json)))
-            .filter(owner -> owner.pvcUid().equals(claim.getUid()));
-  }
-
   /** Updates the PV if its record is missing or outdated, and returns whether it did. */
   boolean record(PersistentVolume volume) {
     var reference = volume.getSpec().getClaimRef();
@@ -62,7 +52,7 @@ record VolumeOwnerRecorder(
       return false;
     }
     Optional<String> json =
-        owner(volume)
+        VolumeOwner.recordedOn(volume)
             .map(VolumeOwner::namespaceUid)
             .or(() -> namespaceUid(claim.get().getMetadata()))
             .map(
@@ -134,7 +124,7 @@ record VolumeOwnerRecorder(
    */
   Object requestBody(PersistentVolume volume) {
     JsonObject body =
-        owner(volume)
+        VolumeOwner.recordedOn(volume)
             .map(owner -> owner.toJson().put("quotaBytes", quotaBytes(volume)))
             .orElseGet(JsonObject::new);
     return kontiki.orchestrator.client.Json.tree(Json.write(body));

@@ -40,14 +40,14 @@ class NodeDiskStepTest {
   void keepsSourceWhileCloneIsCopying() {
     source.getMetadata().setDeletionTimestamp("2026-01-01T00:00:00Z");
     assertThat(next(source)).isEqualTo(NodeDiskStep.REMOVE_FINALIZER);
-    clone.getMetadata().setAnnotations(Map.of(NodeDiskStep.COPY_OF, "pvc-00000001"));
+    clone.getMetadata().setAnnotations(Map.of(NodeDisk.COPY_OF, "pvc-00000001"));
     assertThat(next(source)).isEqualTo(NodeDiskStep.WAIT);
   }
 
   @Test
   void doesNotRetainIncompleteClone() {
     assertThat(next(clone)).isEqualTo(NodeDiskStep.NOTHING);
-    clone.getMetadata().setAnnotations(Map.of(NodeDiskStep.COPY_OF, "pvc-00000001"));
+    clone.getMetadata().setAnnotations(Map.of(NodeDisk.COPY_OF, "pvc-00000001"));
     assertThat(next(clone)).isEqualTo(NodeDiskStep.DELETE);
   }
 }

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.junit.jupiter.api.Test;
 
 /** JSON here uses single quotes. */
@@ -28,7 +30,7 @@ class RestoreBindingTest {
   void doesNotBindUntilTheDataIsRestored() {
     var planner = new ClaimBindingPlanner(List.of(volume), List.of());
     assertThat(planner.decide(claim)).isInstanceOf(ClaimBindingStep.Bind.class);
-    volume.getMetadata().getAnnotations().put(NodeDiskStep.RESTORE_OF, "pvc-00000001");
+    volume.getMetadata().getAnnotations().put(NodeDisk.RESTORE_OF, "pvc-00000001");
     assertThat(planner.decide(claim)).isInstanceOf(ClaimBindingStep.SetPhase.class);
   }
 
@@ -40,8 +42,8 @@ class RestoreBindingTest {
         .put(
             "node-disk.kontiki.io/owner",
             "{'namespaceUid':'a','pvc':{'metadata':{'uid':'1'}}}".replace('\'', '"'));
-    assertThat(VolumeOwnerRecorder.owner(volume)).isPresent();
+    assertThat(VolumeOwner.recordedOn(volume)).isPresent();
     volume.getSpec().getClaimRef().setUid("2");
-    assertThat(VolumeOwnerRecorder.owner(volume)).isEmpty();
+    assertThat(VolumeOwner.recordedOn(volume)).isEmpty();
   }
 }

@@ -46,7 +46,8 @@ record MetadataSetting(
           federation.kontiki.io/service-report federation.kontiki.io/services
           federation.kontiki.io/finished-jobs
           federation.kontiki.io/spec-hash federation.kontiki.io/update-ids federation.kontiki.io/user
-          node-disk.kontiki.io/has-data node-disk.kontiki.io/owner
+          node-disk.kontiki.io/free-bytes node-disk.kontiki.io/has-data node-disk.kontiki.io/owner
+          node-disk.kontiki.io/move node-disk.kontiki.io/move-error
           node-disk.kontiki.io/to-be-copied-from node-disk.kontiki.io/to-be-restored-from
           """
               .split("\\s+"));
@@ -69,6 +70,7 @@ record MetadataSetting(
                         Stream.of(text.split(",", -1))
                             .allMatch(one -> one.strip().matches("[A-Z][A-Za-z]+"))),
                 flag("kontiki.io/serve", "IngressClass"),
+                flag("node-disk.kontiki.io/overcommit", "PersistentVolumeClaim StorageClass"),
                 annotation(
                     "kontiki.io/ignore-restrictions",
                     "Ingress IngressClass Service Gateway HTTPRoute GRPCRoute",

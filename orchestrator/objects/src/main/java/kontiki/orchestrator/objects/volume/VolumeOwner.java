@@ -1,6 +1,9 @@
 package kontiki.orchestrator.objects.volume;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import java.util.Optional;
 import kontiki.base.Internal;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -16,6 +19,16 @@ public record VolumeOwner(String namespaceUid, JsonObject pvc) {
   /** A field that is missing is empty. */
   public static VolumeOwner of(JsonObject json) {
     return new VolumeOwner(json.stringOrEmpty("namespaceUid"), json.objectOrEmpty("pvc"));
+  }
+
+  /** Returns the owner that is recorded on a PV, unless the PV has been given to another PVC. */
+  public static Optional<VolumeOwner> recordedOn(PersistentVolume volume) {
+    String json = Claims.annotation(volume.getMetadata(), NodeDisk.OWNER);
+    var claim = volume.getSpec().getClaimRef();
+    return json.isEmpty() || claim == null
+        ? Optional.empty()
+        : Optional.of(of(Json.parseObject(json)))
+            .filter(owner -> owner.pvcUid().equals(claim.getUid()));
   }
 
   public JsonObject toJson() {

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.objects.LabelSelectors;
 import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.objects.volume.DataSource;
 import kontiki.orchestrator.objects.volume.NodeDisk;
 import kontiki.orchestrator.objects.volume.VolumeMatch;
+import kontiki.orchestrator.objects.volume.VolumeMove;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 
@@ -80,6 +82,10 @@ public record SchedulerPodVolumeClaims(
               "persistentvolumeclaim \"%s\" bound to non-existent persistentvolume \"%s\""
                   .formatted(name.get(), Claims.volumeName(claim)));
         }
+        if (VolumeMove.holdsPods(boundVolume.get())) {
+          return unschedulable(
+              "persistentvolumeclaim \"%s\" is moving to another node".formatted(name.get()));
+        }
         bound.add(boundVolume.get());
         continue;
       }
@@ -110,7 +116,17 @@ public record SchedulerPodVolumeClaims(
         claim,
         storageClass,
         matching,
-        node -> storage.hasCapacity(storageClass, Claims.bytes(claim), node));
+        NodeDisk.DRIVER.equals(storageClass.getProvisioner())
+            ? node -> fitsOnDisk(claim, storageClass, node)
+            : node -> storage.hasCapacity(storageClass, Claims.bytes(claim), node));
+  }
+
+  /** A directory reserves no space, so the requests of other volumes do not count. */
+  private static boolean fitsOnDisk(
+      PersistentVolumeClaim claim, StorageClass storageClass, Node node) {
+    return Stream.of(claim.getMetadata(), storageClass.getMetadata())
+            .anyMatch(metadata -> Claims.annotation(metadata, NodeDisk.OVERCOMMIT).equals("true"))
+        || NodeDisk.freeBytes(node).orElse(Long.MAX_VALUE) >= Claims.bytes(claim);
   }
 
   /** Returns the source PVC if this PVC is a clone on a node's local disk. */

@@ -70,7 +70,12 @@ public record ClusterDataDirLayout(Path root) {
   }
 
   public Path store(String member) {
-    return root.resolve("store").resolve(member);
+    return stores().resolve(member);
+  }
+
+  /** Returns the directory that has the data directories of this host's members. */
+  public Path stores() {
+    return root.resolve("store");
   }
 
   /** Returns the directory of the API server's event archive. */

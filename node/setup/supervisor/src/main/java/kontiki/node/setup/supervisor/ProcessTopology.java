@@ -285,6 +285,8 @@ public final class ProcessTopology {
             .add("--cluster-dns", network.dnsAddress())
             .add("--cluster-domain", network.domain())
             .add("--pod-infra-container-image", ImageArchive.PAUSE)
+            .add("--datastore-dirs", layout.stores())
+            .add("--other-log-dirs", layout.logs() + "," + layout.eventArchive())
             .add("--cgroup-root", "/" + spec.slot().cgroup() + "/" + node);
     if (!network.isHostNode()) {
       arguments.add("--host-gateway-ip", network.address());

@@ -76,6 +76,9 @@ record ClusterChecks(SnapshotIndex index, Findings found) {
             new Diagnosis(
                 title + " is short of " + resource + ", so it evicts pods",
                 "free " + resource + " on the node, and limit the pods that use the most");
+        if (type.startsWith("Disk")) {
+          diagnosis = diagnosis.causedBy(node.reference(), DiskChecks.FULL);
+        }
         found.add(index.problem("KubeNodePressure", node, pressure, diagnosis).withReason(type));
       }
     }

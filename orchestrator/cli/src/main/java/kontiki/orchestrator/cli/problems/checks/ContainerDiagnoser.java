@@ -226,6 +226,7 @@ record ContainerDiagnoser(SnapshotIndex index, DependencyDiagnoser dependencies)
     crash =
         LogDiagnoser.refine(crash, exit.text("message").lines().toList())
             .withLogRule(logRule(container));
+    crash = DiskChecks.of(index).blameExhaustedDisk(container.pod(), crash);
     return meaning.isEmpty() ? dependencies.explain(container.pod(), crash) : crash;
   }
 

@@ -41,7 +41,8 @@ final class SchedulingDiagnoser {
           new MessageRule(
               "volume node affinity|PersistentVolume's node affinity|volume zone",
               "the node affinity of the pod's PV allows only nodes that the pod cannot run on",
-              "make the PV's node available to the pod, or use another volume"),
+              "'kontiki ctl claims' shows the volume's node: uncordon or start it, or take the"
+                  + " volume to another node with 'kontiki ctl move'"),
           new MessageRule(
               "available persistent volumes",
               "no available PV matches the pod's PVC on a node that fits",
@@ -49,7 +50,7 @@ final class SchedulingDiagnoser {
           new MessageRule(
               "enough free storage",
               "no node has enough free storage for the pod's PVC",
-              "request less storage, or add some"),
+              "request less storage, or add some: 'kontiki ctl disks' shows the free space"),
           new MessageRule(
               "ReadWriteOncePod",
               "another pod uses the ReadWriteOncePod PVC",

@@ -49,7 +49,9 @@ record VolumeChecks(SnapshotIndex index, Findings found) {
                 awaited.contains(pvc.reference()),
                 volumes.getOrDefault(pvc.text("spec", "storageClassName"), List.of())));
     found.check("PersistentVolume", this::checkVolume);
-    Set<ObjectName> seen = new HashSet<>();
+    DiskChecks disks = DiskChecks.of(index);
+    disks.run(index, found);
+    Set<ObjectName> seen = new HashSet<>(disks.judgedClaims());
     for (JsonObject entry : volumeStats) {
       ObjectView stats = new ObjectView(entry);
       ObjectView claim =

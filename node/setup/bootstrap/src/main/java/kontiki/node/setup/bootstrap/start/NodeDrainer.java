@@ -80,8 +80,10 @@ final class NodeDrainer implements PodEvictor.Listener {
     if (!lost.isEmpty()) {
       throw new IOException(
           ("removing %s would delete %s. No node was removed. Save what you need, delete these"
-                  + " yourself, and run this command again")
-              .formatted(String.join(", ", nodes), String.join(", ", lost)));
+                  + " yourself, and run this command again. To take the volumes to other nodes"
+                  + " instead, run 'kontiki ctl drain %s --ignore-daemonsets --move-volumes'")
+              .formatted(
+                  String.join(", ", nodes), String.join(", ", lost), String.join(" ", nodes)));
     }
   }
 

@@ -78,7 +78,7 @@ class SystemPackagesTest {
         .containsExactlyInAnyOrderElementsOf(
             Stream.concat(
                     SystemPackages.missing(root, true).stream(),
-                    Stream.of("kmod", "ca-certificates", "restic"))
+                    Stream.of("kmod", "ca-certificates", "restic", "rsync"))
                 .map(distribution::packageName)
                 .toList());
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
@@ -26,11 +27,11 @@ import kontiki.orchestrator.client.LeaseLock;
  * if it is free again: the other host may have deleted what this one had saved.
  */
 public final class BackupLease implements AutoCloseable {
-  public static final Duration RENEWAL_PERIOD = Duration.ofSeconds(15);
+  public static final Duration RENEWAL_PERIOD = BackupCoverage.LEASE_DURATION.dividedBy(4);
 
-  private static final String NAME = "kontiki-backup";
+  private static final String NAME = BackupCoverage.LEASE;
   private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
-  private static final Duration DURATION = RENEWAL_PERIOD.multipliedBy(4);
+  private static final Duration DURATION = BackupCoverage.LEASE_DURATION;
 
   /** A write conflicts if the other thread of this process renews the Lease at the same time. */
   private static final int ATTEMPTS = 5;

@@ -17,6 +17,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.objects.volume.Claims;
 import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMove;
 import kontiki.orchestrator.objects.volume.VolumeOwner;
 
 /** Creates the PVs of restored PVCs, and fills their directories. Stateless. */
@@ -124,6 +125,18 @@ record ClaimVolumes(BackupContext context) {
             .equals(claim.stringOrEmpty("namespace") + "/" + claim.stringOrEmpty("name"));
   }
 
+  /** Throws if the PV is moving, or has moved since it was read. */
+  private void requireNoMove(JsonObject pv, String outcome) throws IOException {
+    Optional<JsonObject> now =
+        context.api().find(ClusterApi.PVS, pv.stringOrEmpty("metadata", "name"));
+    if (now.isPresent()
+        && (!nodeOf(now.get()).equals(nodeOf(pv))
+            || now.get().objectOrEmpty("metadata", "annotations").has(VolumeMove.ANNOTATION))) {
+      throw new IOException(
+          outcome + ", because the volume is moving to another node: restore it after the move");
+    }
+  }
+
   /** Restores a copy as the directory of a PV. */
   NodeTask.Restored fill(
       JsonObject pv,
@@ -133,6 +146,7 @@ record ClaimVolumes(BackupContext context) {
       VolumeOptions options)
       throws IOException {
     String node = nodeOf(pv);
+    requireNoMove(pv, "nothing was changed");
     Destination destination =
         backup.repository().destination().withWorkerKeysOf(context.settings().read().destination());
     NodeTask task =
@@ -155,6 +169,7 @@ record ClaimVolumes(BackupContext context) {
           case NodeChannel.Failed(var cause) ->
               throw new IOException("node " + node + ": " + cause);
         };
+    requireNoMove(pv, "the restored data may not be in use");
     if (restored == null) {
       throw new IOException("node " + node + ": it has not reported what it restored");
     } else if (restored.isNew()) {

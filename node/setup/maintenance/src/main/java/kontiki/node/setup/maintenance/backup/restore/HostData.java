@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.kubelet.runtime.VolumeLocation;
 import kontiki.node.kubelet.volume.DeletedVolumeStore;
+import kontiki.node.kubelet.volume.MoveDirectory;
 import kontiki.node.setup.host.images.HostImageStore;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.HostMounts;
@@ -47,6 +48,7 @@ final class HostData {
   enum Origin {
     NODE("Keeps its current data"),
     DELETED("Gets the data that it had when it was deleted"),
+    MOVED("Has moved to another node since the backup, and keeps its current data there"),
     BACKUP("Is missing, and comes from the backup"),
     NONE("Is missing, and the backup has no copy");
 
@@ -167,6 +169,8 @@ final class HostData {
       return Origin.BACKUP;
     } else if (Files.exists(target.layout().volumes(node).resolve(handle))) {
       return Origin.NODE;
+    } else if (MoveDirectory.isTaken(target.layout().volumes(node).resolve(handle))) {
+      return Origin.MOVED;
     } else if (deleted.contains(handle)) {
       return Origin.DELETED;
     }

@@ -69,7 +69,7 @@ final class TargetNodes {
     String wanted = requested(options.nodes().containsKey(savedOn) ? savedOn : node).orElse(node);
     if (!wanted.equals(node)) {
       throw new IOException(
-          "nothing was changed, because the PVC %s already has a volume on node %s, which --to-node cannot move to %s: %s"
+          "nothing was changed, because the PVC %s already has a volume on node %s, which --to-node cannot move to %s: %s. 'kontiki ctl move' moves a PVC with its current data"
               .formatted(pv.at("spec", "claimRef", "name"), node, wanted, advice));
     }
   }

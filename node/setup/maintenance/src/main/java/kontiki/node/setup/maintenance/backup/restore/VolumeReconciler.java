@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -15,11 +16,13 @@ import java.util.function.Supplier;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
+import kontiki.node.setup.maintenance.backup.PodGroups;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.objects.volume.NodeDisk;
 import kontiki.orchestrator.objects.volume.VolumeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMove;
 import kontiki.orchestrator.objects.volume.VolumeOwner;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +79,7 @@ final class VolumeReconciler {
     Map<String, JsonObject> pvs = currentPvs();
     for (String node : nodes) {
       if (handles.containsKey(node)) {
-        attempt("the volumes of node " + node, () -> reconcile(node, handles.get(node), pvs));
+        attempt("the volumes of node " + node, () -> reconcile(node, handles, pvs));
       }
     }
     return nodes.stream().filter(node -> !handles.containsKey(node)).toList();
@@ -125,7 +128,9 @@ final class VolumeReconciler {
     }
   }
 
-  private void reconcile(String node, List<String> handles, Map<String, JsonObject> pvs) {
+  private void reconcile(
+      String node, Map<String, List<String>> byNode, Map<String, JsonObject> pvs) {
+    List<String> handles = byNode.getOrDefault(node, List.of());
     for (JsonObject deleted : api.get(kubelet(node) + "/deletedvolumes").objects("items")) {
       String handle = deleted.stringOrEmpty("volume");
       JsonObject pv = pvs.get(handle);
@@ -141,12 +146,63 @@ final class VolumeReconciler {
       JsonObject pv = pvs.get(handle);
       if (pv == null) {
         attempt("volume %s of node %s".formatted(handle, node), () -> adopt(node, handle));
+      } else if (hasMoved(handle, pv, node, byNode)) {
+        attempt(claimOf(pv), () -> follow(node, pv));
       } else if (!nodeOf(pv).isEmpty() && !nodeOf(pv).equals(node)) {
         command.warn(
             "%s uses its volume on node %s, but node %s also has a directory %s, which may be newer"
                 .formatted(claimOf(pv), nodeOf(pv), node, handle));
       }
     }
+  }
+
+  /** A node that cannot be asked may have the directory too, unless the newer PV says otherwise. */
+  private boolean hasMoved(
+      String handle, JsonObject pv, String node, Map<String, List<String>> byNode) {
+    return !nodeOf(pv).isEmpty()
+        && !nodeOf(pv).equals(node)
+        && byNode.values().stream().filter(handles -> handles.contains(handle)).count() == 1
+        && (byNode.containsKey(nodeOf(pv)) || replaced(node, handle).isPresent());
+  }
+
+  private void follow(String node, JsonObject pv) {
+    JsonObject moved =
+        ClaimVolumes.pvOnNode(
+            BackupPlan.handleOf(pv), api.get(ClusterApi.NODES + "/" + node), new JsonObject());
+    JsonObject annotations =
+        moved.objectOrEmpty("metadata", "annotations").put(VolumeMove.ANNOTATION, null);
+    api.merge(
+        ClusterApi.PVS + "/" + pv.stringOrEmpty("metadata", "name"),
+        JsonObject.of(
+            "metadata", JsonObject.of("annotations", annotations),
+            "spec", JsonObject.of("nodeAffinity", moved.at("spec", "nodeAffinity"))));
+    // The restored pods are on the old node, where they could never start.
+    String claim = claimOf(pv);
+    for (JsonObject pod :
+        api.list(
+            "/api/v1/pods",
+            "spec.nodeName=" + nodeOf(pv),
+            each -> PodGroups.claimsOf(each).contains(claim))) {
+      if (RestoreOrder.hasController(pod)) {
+        api.delete(
+            ClusterApi.in(pod.stringOrEmpty("metadata", "namespace"), "pods")
+                + "/"
+                + pod.stringOrEmpty("metadata", "name"),
+            pod.stringOrEmpty("metadata", "uid"));
+      }
+    }
+    command.step(
+        "%s stays on node %s, to which it has moved since the backup".formatted(claim, node));
+  }
+
+  /** Returns the PV that a node's volume had before the restore. */
+  private Optional<JsonObject> replaced(String node, String handle) {
+    if (earlier == null) {
+      earlier = replacedPvs.get();
+    }
+    return earlier.stream()
+        .filter(pv -> BackupPlan.handleOf(pv).equals(handle) && nodeOf(pv).equals(node))
+        .findFirst();
   }
 
   private void takeBack(String node, JsonObject pv, JsonObject deleted) {
@@ -162,13 +218,7 @@ final class VolumeReconciler {
     if (!handlesOn(node).contains(handle)) {
       return;
     }
-    if (earlier == null) {
-      earlier = replacedPvs.get();
-    }
-    earlier.stream()
-        .filter(pv -> BackupPlan.handleOf(pv).equals(handle) && nodeOf(pv).equals(node))
-        .findFirst()
-        .ifPresentOrElse(this::recreate, () -> createReleased(node, handle));
+    replaced(node, handle).ifPresentOrElse(this::recreate, () -> createReleased(node, handle));
   }
 
   /** A PV that names a PVC without its UID is reserved for the next PVC of that name. */

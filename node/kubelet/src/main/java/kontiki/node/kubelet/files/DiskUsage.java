@@ -1,27 +1,22 @@
-package kontiki.node.kubelet.stats;
+package kontiki.node.kubelet.files;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.function.Predicate;
-import kontiki.node.kubelet.files.FileStatus;
-import kontiki.node.kubelet.files.PathHandle;
-import kontiki.node.kubelet.files.RawFileNameBytes;
-import kontiki.node.kubelet.files.TreeWalker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The disk space and inodes that a directory tree uses. */
-record DiskUsage(long bytes, long inodes) {
-  static final DiskUsage NONE = new DiskUsage(0, 0);
+public record DiskUsage(long bytes, long inodes) {
+  public static final DiskUsage NONE = new DiskUsage(0, 0);
   private static final Logger LOG = LoggerFactory.getLogger(DiskUsage.class);
 
-  DiskUsage plus(DiskUsage other) {
+  public DiskUsage plus(DiskUsage other) {
     return new DiskUsage(bytes + other.bytes, inodes + other.inodes);
   }
 
-  DiskUsage max(DiskUsage other) {
+  public DiskUsage max(DiskUsage other) {
     return new DiskUsage(Math.max(bytes, other.bytes), Math.max(inodes, other.inodes));
   }
 
@@ -29,12 +24,12 @@ record DiskUsage(long bytes, long inodes) {
    * Measures a file or a directory tree. Files that are deleted concurrently are skipped. A tree
    * that is too deep to walk is assumed to fill its file system, so that it cannot evade a limit.
    */
-  static DiskUsage of(Path path) {
+  public static DiskUsage of(Path path) {
     return of(path, _ -> true);
   }
 
   /** Measures a tree while the predicate accepts the running total after each entry. */
-  static DiskUsage of(Path path, Predicate<DiskUsage> shouldContinue) {
+  public static DiskUsage of(Path path, Predicate<DiskUsage> shouldContinue) {
     Counter counter = new Counter(shouldContinue);
     try (PathHandle root = PathHandle.of(path)) {
       counter.add(root.status());
@@ -44,14 +39,22 @@ record DiskUsage(long bytes, long inodes) {
     } catch (NoSuchFileException missing) {
       return NONE;
     } catch (TreeWalker.TooDeepException tooDeep) {
-      FilesystemStats disk = FilesystemStats.of(path, Instant.EPOCH);
-      return new DiskUsage(disk.capacityBytes(), Math.max(counter.inodes, disk.inodes()));
+      return wholeFilesystem(path).max(new DiskUsage(counter.bytes, counter.inodes));
     } catch (StoppedException stopped) {
       return new DiskUsage(counter.bytes, counter.inodes);
     } catch (IOException unreadable) {
       LOG.warn("path={} event=usage-incomplete error={}", path, unreadable.toString());
     }
     return new DiskUsage(counter.bytes, counter.inodes);
+  }
+
+  private static DiskUsage wholeFilesystem(Path path) {
+    try {
+      FilesystemSpace disk = FilesystemSpace.of(path);
+      return new DiskUsage(disk.capacityBytes(), disk.inodes());
+    } catch (IOException deleted) {
+      return NONE;
+    }
   }
 
   private static final class StoppedException extends IOException {

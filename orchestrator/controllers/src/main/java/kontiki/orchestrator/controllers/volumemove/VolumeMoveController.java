@@ -1,0 +1,22 @@
+package kontiki.orchestrator.controllers.volumemove;
+
+import kontiki.orchestrator.client.Indexes;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.objects.volume.NodeDisk;
+import kontiki.orchestrator.objects.volume.VolumeMove;
+
+/** Runs the {@link MoveReconciler} for each PV that has a move. Level-triggered by PV name. */
+public final class VolumeMoveController extends Controller {
+  public VolumeMoveController(ControllerContext context) {
+    super("node-disk-mover", context);
+    var cache =
+        new MoveConditions.Cache(
+            claim -> cluster.pods.store().byIndex(Indexes.CLAIM, claim),
+            cluster.volumes.store()::list,
+            cluster.volumeClaims.store()::get);
+    var moves = new MoveReconciler(client, cache, eventRecorder(NodeDisk.DRIVER), clock);
+    addLoop(cluster.volumes, moves::reconcile);
+    enqueueChanges(cluster.volumes, volume -> VolumeMove.of(volume).isPresent());
+  }
+}
