@@ -194,7 +194,7 @@ class WholeBackupTest {
     LocalTime soon = LocalTime.now(ZoneOffset.UTC).plusSeconds(90);
     alpha
         .kontiki("backup configure --schedule", soon.getMinute() + " " + soon.getHour() + " * * *")
-        .succeeds("Whole backups: .* \\(UTC\\)");
+        .succeeds("Full backups: .* \\(UTC\\)");
     within(
         600,
         () ->

@@ -12,6 +12,7 @@ import kontiki.node.setup.cli.options.DataDirFlag;
 import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.maintenance.backup.Destination;
@@ -92,11 +93,12 @@ final class BackupAccessFlags {
   /**
    * Opens one backup.
    *
-   * @param id null for the newest
+   * @param id null for the newest that has copied the needed volumes
    */
   BackupSource open(
       @Nullable String argument,
       @Nullable String id,
+      BackupScope needed,
       DataDirFlag cluster,
       Path cache,
       Consumer<String> progress)
@@ -107,7 +109,7 @@ final class BackupAccessFlags {
           file, ClusterBackup.isPlain(file) ? "" : passphrase(passphraseFile, false));
     }
     BackupRepository repository = repository(argument, cluster, cache, progress);
-    Entry entry = repository.find(id);
+    Entry entry = repository.find(id, needed);
     return new BackupSource.Whole(repository, entry, repository.manifest(entry));
   }
 

@@ -18,6 +18,7 @@ import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupSettingsSecret;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
@@ -156,7 +157,8 @@ public final class BackupCommand extends GroupCommand {
       StepPrinter printer = new StepPrinter(out());
       try (WorkDirectory work = WorkDirectory.temporary()) {
         BackupSource backup =
-            access.open(source, id, dataDir, work.path().resolve("cache"), printer::step);
+            access.open(
+                source, id, BackupScope.ALL, dataDir, work.path().resolve("cache"), printer::step);
         if (backup instanceof BackupSource.Whole whole) {
           Manifest manifest = whole.manifest();
           List<String> errors = whole.repository().verify(manifest);

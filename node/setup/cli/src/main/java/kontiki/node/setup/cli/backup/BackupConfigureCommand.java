@@ -17,6 +17,7 @@ import kontiki.node.setup.maintenance.backup.BackupSettings.Schedule;
 import kontiki.node.setup.maintenance.backup.BackupSuspension;
 import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.Restic;
+import kontiki.node.setup.maintenance.backup.RetentionTiers;
 import kontiki.node.setup.maintenance.backup.VolumeReport;
 import kontiki.node.setup.maintenance.backup.WorkDirectory;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -47,7 +48,8 @@ import picocli.CommandLine.Parameters;
       "  sudo "
           + ProgramName.IN_HELP
           + " backup configure s3:https://s3.example.com/backups/prod --env-file s3.env",
-      "  sudo " + ProgramName.IN_HELP + " backup configure --schedule '@every 6h' --keep 28"
+      "  sudo " + ProgramName.IN_HELP + " backup configure --schedule '@every 6h' --keep 28",
+      "  sudo " + ProgramName.IN_HELP + " backup configure --keep-weekly 4 --keep-monthly 12"
     })
 final class BackupConfigureCommand extends HostCommand {
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
@@ -81,6 +83,18 @@ final class BackupConfigureCommand extends HostCommand {
 
   @Option(names = "--keep", paramLabel = "N", description = "How many to keep (default: 7).")
   private @Nullable Integer keep;
+
+  @Option(
+      names = "--keep-daily",
+      paramLabel = "N",
+      description = "Also keep the last complete backup of each of N days (default: 0).")
+  private @Nullable Integer keepDaily;
+
+  @Option(names = "--keep-weekly", paramLabel = "N", description = "The same for weeks.")
+  private @Nullable Integer keepWeekly;
+
+  @Option(names = "--keep-monthly", paramLabel = "N", description = "The same for months.")
+  private @Nullable Integer keepMonthly;
 
   @Option(
       names = "--max-pause",
@@ -182,8 +196,9 @@ final class BackupConfigureCommand extends HostCommand {
       throw usageError("--max-pause must be from 0s to 10m");
     }
     try {
-      Schedule backups = changed(old.backups(), schedule, keep);
-      Schedule snapshots = changed(old.snapshots(), snapshotSchedule, snapshotKeep);
+      Schedule backups = changed(old.backups(), schedule, keep, changed(old.backups().tiers()));
+      Schedule snapshots =
+          changed(old.snapshots(), snapshotSchedule, snapshotKeep, RetentionTiers.NONE);
       long budget =
           snapshotBudget == null
               ? old.snapshotBudgetBytes()
@@ -221,10 +236,19 @@ final class BackupConfigureCommand extends HostCommand {
     return new NamespaceLimits(seconds, bytes);
   }
 
-  private static Schedule changed(Schedule old, @Nullable String cron, @Nullable Integer count) {
+  private RetentionTiers changed(RetentionTiers old) {
+    return new RetentionTiers(
+        Objects.requireNonNullElse(keepDaily, old.daily()),
+        Objects.requireNonNullElse(keepWeekly, old.weekly()),
+        Objects.requireNonNullElse(keepMonthly, old.monthly()));
+  }
+
+  private static Schedule changed(
+      Schedule old, @Nullable String cron, @Nullable Integer count, RetentionTiers tiers) {
     return new Schedule(
         Objects.requireNonNullElse(cron, old.cron()),
-        Objects.requireNonNullElse(count, old.keep()));
+        Objects.requireNonNullElse(count, old.keep()),
+        tiers);
   }
 
   /** Opens or creates the repository, so that only settings that work are saved. */
@@ -250,6 +274,13 @@ final class BackupConfigureCommand extends HostCommand {
     return schedule.cron() + (schedule.cron().matches("off|@every .*") ? "" : " (UTC)");
   }
 
+  private static String describe(RetentionTiers tiers) {
+    return tiers.equals(RetentionTiers.NONE)
+        ? ""
+        : " and %d daily, %d weekly and %d monthly ones"
+            .formatted(tiers.daily(), tiers.weekly(), tiers.monthly());
+  }
+
   private void print(BackupSettings settings) {
     out()
         .printf(
@@ -258,19 +289,20 @@ final class BackupConfigureCommand extends HostCommand {
             settings.snapshots().keep(),
             Units.formatSize(settings.snapshotBudgetBytes()));
     if (settings.destination() == null) {
-      out().println("Whole backups:   none, because there is no destination");
+      out().println("Full backups:    none, because there is no destination");
       return;
     }
     out()
         .printf(
             """
-            Whole backups:   %s, keeping %d, %s loaded images
+            Full backups:    %s, keeping %d%s, %s loaded images
             Destination:     %s%s
             Pods:            %s
             Each namespace:  %s, and %s on each node
             """,
             describe(settings.backups()),
             settings.backups().keep(),
+            describe(settings.backups().tiers()),
             settings.images() ? "with" : "without",
             settings.destination(),
             settings.destination().workerEnvironment().isEmpty()

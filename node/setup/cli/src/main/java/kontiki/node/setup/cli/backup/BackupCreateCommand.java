@@ -15,6 +15,7 @@ import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupCreator;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " backup create",
+      "  sudo " + ProgramName.IN_HELP + " backup create -n shop --pvc data-db-0",
       "  sudo "
           + ProgramName.IN_HELP
           + " backup create /backup/monday --passphrase-file /root/backup.phrase"
@@ -64,6 +66,15 @@ final class BackupCreateCommand extends HostCommand {
           "Read the file's passphrase from the first line of this file (default: prompt for it).")
   private @Nullable Path phrase;
 
+  @Option(
+      names = {"-n", "--namespace"},
+      paramLabel = "NAME",
+      description = "Copy only the volumes of this namespace, and pause no other pod.")
+  private @Nullable String namespace;
+
+  @Option(names = "--pvc", paramLabel = "NAME", description = "With --namespace: only this PVC.")
+  private @Nullable String claim;
+
   @Option(names = "--snapshot", description = "Take a local snapshot instead.")
   private boolean snapshot;
 
@@ -83,6 +94,7 @@ final class BackupCreateCommand extends HostCommand {
               ? "--passphrase-file needs FILE: a full backup has the destination's passphrase"
               : "--snapshot takes no FILE");
     }
+    BackupScope scope = scope();
     ClusterSpec cluster = dataDir.controlPlane();
     if (snapshot) {
       takeSnapshot(cluster);
@@ -99,12 +111,32 @@ final class BackupCreateCommand extends HostCommand {
     }
     try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, new StepPrinter(out())::step);
-      recording(cluster, BackupStatus::recordResult, () -> takeWholeBackup(cluster, context));
+      if (scope.isAll()) {
+        recording(cluster, BackupStatus::recordResult, () -> takeBackup(cluster, context, scope));
+      } else {
+        // Its success must not hide that the full backups fail, or are overdue.
+        takeBackup(cluster, context, scope);
+      }
       return 0;
     } catch (BackupRunningException running) {
       reportProblems(List.of(String.valueOf(running.getMessage())));
       return scheduled ? 0 : FAILED;
     }
+  }
+
+  private BackupScope scope() {
+    if (namespace == null) {
+      if (claim != null) {
+        throw usageError("--pvc needs --namespace");
+      }
+      return BackupScope.ALL;
+    } else if (file != null || snapshot) {
+      throw usageError("--namespace takes neither FILE nor --snapshot, which have no volumes");
+    } else if (!namespace.matches("[a-z0-9-]+")
+        || (claim != null && !claim.matches("[a-z0-9.-]+"))) {
+      throw usageError("--namespace and --pvc each need one name");
+    }
+    return new BackupScope(namespace, Objects.requireNonNullElse(claim, ""));
   }
 
   private interface Backup {
@@ -153,7 +185,7 @@ final class BackupCreateCommand extends HostCommand {
     record(cluster, status -> status.recordSnapshot(host, Optional.empty()));
   }
 
-  private void takeWholeBackup(ClusterSpec cluster, BackupContext context)
+  private void takeBackup(ClusterSpec cluster, BackupContext context, BackupScope scope)
       throws IOException, InterruptedException {
     BackupSettings settings = context.settings().read();
     Destination destination = settings.requireDestination();
@@ -161,13 +193,14 @@ final class BackupCreateCommand extends HostCommand {
         new BackupCreator(
             context,
             settings,
+            scope,
             directory -> ClusterBackup.export(cluster, cluster.etcdEndpoints(), directory));
     BackupCreator.Outcome outcome =
         BackupCommand.runExclusively(
             context, cluster, (lease, work) -> creator.run(lease, work, scheduled));
     Manifest manifest = outcome.manifest();
     manifest.volumes().stream()
-        .filter(copy -> !copy.backup().equals(manifest.id()))
+        .filter(copy -> !copy.backup().equals(manifest.id()) && scope.includesClaim(copy.claim()))
         .forEach(copy ->
             context
                 .progress()

@@ -18,6 +18,7 @@ import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.maintenance.backup.BackupIds;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.DirectVolumes;
@@ -171,7 +172,8 @@ final class BackupListCommand extends HostCommand {
               age(entry.id()),
               Units.formatSize(entry.bytes()),
               Long.toString(entry.volumes()),
-              entry.isComplete() ? "complete" : "incomplete"));
+              (entry.isComplete() ? "complete" : "incomplete")
+                  + (entry.scope().isAll() ? "" : " for " + entry.scope() + " only")));
     }
     print(out(), "Backups in " + location, rows);
   }
@@ -215,7 +217,8 @@ final class BackupListCommand extends HostCommand {
       }
       try (WorkDirectory work = WorkDirectory.temporary()) {
         BackupSource backup =
-            access.open(source, id, dataDir, work.path().resolve("cache"), err()::println);
+            access.open(
+                source, id, BackupScope.ALL, dataDir, work.path().resolve("cache"), err()::println);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("NAMESPACE", "OBJECTS")));
         StoredObjects.count(backup.extract(Files.createDirectory(work.path().resolve("cluster"))))
             .forEach((namespace, count) ->

@@ -251,7 +251,13 @@ final class BackupRestoreCommand extends HostCommand {
         ? new BackupSource.Datastore(
             new ClusterDataDirLayout(Path.of(source).toAbsolutePath().normalize()),
             commands(printer))
-        : access.open(source, wanted, dataDir, work.path().resolve("cache"), printer::step);
+        : access.open(
+            source,
+            wanted,
+            namespace.scope(),
+            dataDir,
+            work.path().resolve("cache"),
+            printer::step);
   }
 
   /** After an interruption, this is the backup that the restore began with, not the newest. */

@@ -14,6 +14,7 @@ import kontiki.base.cli.DataLoss;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.maintenance.backup.BackupContext;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
 import kontiki.node.setup.maintenance.backup.restore.ClaimRestorer;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceContent;
@@ -88,6 +89,11 @@ final class NamespaceRestoreFlags {
 
   boolean isGiven() {
     return namespace != null;
+  }
+
+  BackupScope scope() {
+    return new BackupScope(
+        Objects.requireNonNullElse(namespace, ""), Objects.requireNonNullElse(claim, ""));
   }
 
   /** Throws a usage error if these flags are invalid, or contradict each other. */

@@ -61,16 +61,24 @@ public record BackupCatalog(
   }
 
   /**
-   * Returns the backups that expire. These stay: the newest, the newest complete ones, those that
-   * cannot be read, and any that is the last to have a protected copy.
-   *
-   * @param keep how many of the newest, and how many of the complete ones, stay
+   * Returns the backups that expire. These stay: the newest, the newest complete ones, those of the
+   * tiers, those that cannot be read, and any that is the last to have a protected copy. A backup
+   * of some volumes takes the place of no other, and stays until enough full ones have followed it.
    */
-  public List<Entry> expired(int keep, Set<String> discarded) {
+  public List<Entry> expired(BackupSettings.Schedule schedule, Set<String> discarded) {
+    int keep = schedule.keep();
+    List<Entry> full = entries.reversed().stream().filter(entry -> entry.scope().isAll()).toList();
+    List<Entry> complete = full.stream().filter(Entry::isComplete).toList();
+    Set<String> ofTiers = schedule.tiers().select(complete.stream().map(Entry::id).toList());
     Set<Entry> kept = new HashSet<>();
     Set<String> ids = new HashSet<>();
-    entries.reversed().stream().filter(entry -> ids.add(entry.id())).limit(keep).forEach(kept::add);
-    entries.reversed().stream().filter(Entry::isComplete).limit(keep).forEach(kept::add);
+    full.stream().filter(entry -> ids.add(entry.id())).limit(keep).forEach(kept::add);
+    complete.stream().limit(keep).forEach(kept::add);
+    complete.stream().filter(entry -> ofTiers.contains(entry.id())).forEach(kept::add);
+    String oldest = complete.size() < keep ? "" : complete.get(keep - 1).id();
+    entries.stream()
+        .filter(entry -> !entry.scope().isAll() && entry.id().compareTo(oldest) > 0)
+        .forEach(kept::add);
     entries.stream().filter(entry -> !manifests.containsKey(entry.id())).forEach(kept::add);
     List<Entry> expired = new ArrayList<>(entries);
     expired.removeAll(kept);

@@ -25,7 +25,8 @@ public record BackupCleaner(BackupRepository repository, Consumer<String> progre
     void confirm(List<Item> lost, LastBackup remaining) throws IOException;
   }
 
-  BackupCatalog expire(BackupCatalog catalog, int keep, Set<String> discarded, String newest) {
+  BackupCatalog expire(
+      BackupCatalog catalog, BackupSettings.Schedule keep, Set<String> discarded, String newest) {
     return delete(catalog, catalog.expired(keep, discarded), newest);
   }
 

@@ -40,11 +40,20 @@ public final class BackupCreator {
   private final ClusterApi api;
   private final BackupStatus status;
   private final BackupSettings settings;
+  private final BackupScope scope;
   private final ControlPlane controlPlane;
   private long bytes;
   private long addedBytes;
 
-  public BackupCreator(BackupContext context, BackupSettings settings, ControlPlane controlPlane) {
+  /**
+   * @param scope the volumes to copy. The datastore is always saved whole.
+   */
+  public BackupCreator(
+      BackupContext context,
+      BackupSettings settings,
+      BackupScope scope,
+      ControlPlane controlPlane) {
+    this.scope = scope;
     this.context = context;
     this.api = context.api();
     this.status = context.status();
@@ -61,6 +70,7 @@ public final class BackupCreator {
    */
   public Outcome run(BackupLease lease, Path work, boolean isScheduled)
       throws IOException, InterruptedException {
+    requireScopeExists();
     BackupSuspension.publish(context.host(), context.layout(), api);
     BackupStatus.State state = status.state();
     BackupRepository repository = context.openForWriting(settings, lease);
@@ -72,7 +82,7 @@ public final class BackupCreator {
     BackupCleaner cleaner = new BackupCleaner(repository, context.progress());
     if (!state.isSuspended()) {
       // This frees space before more is needed: after a failed backup, or a lower number to keep.
-      catalog = cleaner.expire(catalog, settings.backups().keep(), state.discarded(), id);
+      catalog = cleaner.expire(catalog, settings.backups(), state.discarded(), id);
     }
     BackupPlan earlier = BackupPlan.of(api.list(ClusterApi.PVS), api.list(VolumeReport.PVCS));
     controlPlane.export(work);
@@ -81,14 +91,16 @@ public final class BackupCreator {
     BackupPlan listed = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
     CopyHistory history = catalog.history(stillDiscarded(state.discarded(), listed));
     BackupPlan plan = HostPathClaims.confirm(listed, api, history);
-    TaskPlanner tasks = new TaskPlanner(settings, plan, history);
+    TaskPlanner tasks = new TaskPlanner(settings, plan, scope, history);
     Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
 
-    ManifestBuilder builder = new ManifestBuilder(id, now, plan, deletedSince(plan, pvcs));
+    ManifestBuilder builder = new ManifestBuilder(id, now, plan, scope, deletedSince(plan, pvcs));
     DirectVolumes.find(api).forEach(builder::omit);
     tasks.refusals().forEach(builder::failVolume);
     for (BackupPlan.Planned volume : plan.volumes().values()) {
-      outcomes.putIfAbsent(volume.node(), new NodeChannel.Failed("the Node was deleted"));
+      if (scope.includesClaim(volume.claim())) {
+        outcomes.putIfAbsent(volume.node(), new NodeChannel.Failed("the Node was deleted"));
+      }
     }
     outcomes.forEach(builder::addNode);
     if (isScheduled || state.isDamaged()) {
@@ -96,12 +108,37 @@ public final class BackupCreator {
     }
     List<Manifest> confirmed = catalog.confirmed();
     List<HostCopy> hosts = confirmed.isEmpty() ? List.of() : confirmed.getLast().hosts();
+    if (!confirmed.isEmpty()) {
+      builder.inheritProblems(confirmed.getLast());
+    }
     Manifest manifest = builder.build(history, hosts, repository::nodePassword);
-    Restic.Saved saved = repository.store(manifest, work, bytes, cluster);
+    Restic.Saved saved = repository.store(manifest, scope, work, bytes, cluster);
     VolumeReport.annotate(context, pvcs, manifest);
     List<String> errors = new ArrayList<>(manifest.failures());
-    errors.addAll(cleanUp(repository, manifest));
+    if (scope.isAll()) {
+      errors.addAll(cleanUp(repository, manifest));
+    }
     return new Outcome(manifest, bytes + saved.bytes(), addedBytes + saved.addedBytes(), errors);
+  }
+
+  /** A misspelled name would otherwise give a backup of nothing, and the exit code 0. */
+  private void requireScopeExists() throws IOException {
+    if (scope.isAll()) {
+      return;
+    }
+    if (api.find(ClusterApi.NAMESPACES, scope.namespace()).isEmpty()) {
+      throw new IOException("there is no namespace " + scope.namespace());
+    }
+    BackupPlan plan = BackupPlan.of(api.list(ClusterApi.PVS), api.list(VolumeReport.PVCS));
+    if (!scope.claim().isEmpty()
+        && plan.volumes().values().stream().noneMatch(each -> scope.includesClaim(each.claim()))) {
+      throw new IOException(
+          "the PVC %s %s"
+              .formatted(
+                  scope,
+                  plan.omitted()
+                      .getOrDefault(scope.toString(), "does not exist, or has no volume yet")));
+    }
   }
 
   /** A discarded volume can return: with a restore of the cluster, or when it loses its label. */
@@ -119,7 +156,10 @@ public final class BackupCreator {
     Map<String, NodeTask> tasks = new TreeMap<>();
     for (JsonObject object : api.list(ClusterApi.NODES)) {
       String node = object.stringOrEmpty("metadata", "name");
-      NodeTask.Save save = planner.taskOf(node, id, local.indexOf(node) <= 0);
+      NodeTask.Save save = planner.taskOf(node, id, scope.isAll() && local.indexOf(node) <= 0);
+      if (!scope.isAll() && save.volumes().isEmpty()) {
+        continue;
+      }
       Destination destination =
           local.contains(node) ? repository.destination() : repository.destination().forWorkers();
       tasks.put(node, new NodeTask(destination, node, repository.nodePassword(node), save, null));
@@ -164,7 +204,7 @@ public final class BackupCreator {
       }
       BackupCatalog remaining =
           new BackupCleaner(repository, context.progress())
-              .expire(catalog, current.backups().keep(), state.discarded(), stored.id());
+              .expire(catalog, current.backups(), state.discarded(), stored.id());
       List<String> errors = new ArrayList<>(remaining.errors());
       if (errors.isEmpty()) {
         status.forgetDiscardedExcept(remaining.history(Set.of()).handles(), state.discarded());

@@ -37,12 +37,15 @@ public final class BackupRepository {
   /** Marks a backup until its Lease is known to have lasted until after it was stored. */
   private static final String UNCONFIRMED_TAG = "unconfirmed";
 
+  private static final String SCOPE_TAG = "only";
+
   /**
    * A stored backup.
    *
    * @param cluster the UID of the cluster's namespace kube-system
    * @param bytes its size before deduplication and compression
    * @param isConfirmed false if its Lease may have been lost, and with it any of its data
+   * @param scope the volumes that it has copied; for the others, it names their earlier copies
    */
   public record Entry(
       String id,
@@ -51,7 +54,8 @@ public final class BackupRepository {
       long volumes,
       long bytes,
       long failures,
-      boolean isConfirmed) {
+      boolean isConfirmed,
+      BackupScope scope) {
     public boolean isComplete() {
       return failures == 0 && isConfirmed;
     }
@@ -106,7 +110,8 @@ public final class BackupRepository {
                 snapshot.number("volumes"),
                 snapshot.number("bytes"),
                 snapshot.number("failures"),
-                !snapshot.tags().contains(UNCONFIRMED_TAG)))
+                !snapshot.tags().contains(UNCONFIRMED_TAG),
+                BackupScope.parse(snapshot.tag(SCOPE_TAG))))
         .sorted(Comparator.comparing(Entry::id).thenComparing(Entry::isConfirmed))
         .toList();
   }
@@ -132,6 +137,17 @@ public final class BackupRepository {
         .filter(entry -> id == null || entry.id().equals(id))
         .reduce((_, later) -> later)
         .orElseThrow(() -> noSuchBackup(id));
+  }
+
+  /** Like {@link #find}, but the newest is that of the backups that have copied these volumes. */
+  public Entry find(@Nullable String id, BackupScope needed) throws IOException {
+    if (id != null) {
+      return find(id);
+    }
+    return list().stream()
+        .filter(entry -> entry.scope().includes(needed))
+        .reduce((_, later) -> later)
+        .orElseThrow(() -> noSuchBackup(needed.isAll() ? null : "of " + needed));
   }
 
   IOException noSuchBackup(@Nullable String id) {
@@ -309,7 +325,8 @@ public final class BackupRepository {
    * @param nodeBytes the size of what the nodes have saved
    * @param cluster the cluster's UID
    */
-  Restic.Saved store(Manifest manifest, Path directory, long nodeBytes, String cluster)
+  Restic.Saved store(
+      Manifest manifest, BackupScope scope, Path directory, long nodeBytes, String cluster)
       throws IOException {
     host.write(directory.resolve(Manifest.FILE), Json.write(manifest));
     Deadline never = Deadline.NONE;
@@ -322,6 +339,7 @@ public final class BackupRepository {
             "volumes=" + manifest.volumes().size(),
             "bytes=" + bytes,
             "failures=" + manifest.failures().size(),
+            SCOPE_TAG + "=" + scope,
             UNCONFIRMED_TAG);
     confirmLease();
     Restic.Saved saved = restic.backupAll(directory, tags, "the control plane");

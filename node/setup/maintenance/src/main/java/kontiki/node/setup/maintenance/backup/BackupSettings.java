@@ -58,13 +58,15 @@ public record BackupSettings(
    * When backups are taken, and how many are kept.
    *
    * @param cron the schedule of a CronJob, in UTC, or {@code off}
+   * @param tiers which complete backups are kept besides the newest; none before release 2.0
    */
-  public record Schedule(String cron, int keep) {
+  public record Schedule(String cron, int keep, RetentionTiers tiers) {
     private static final String OFF = "off";
     private static final int MAX_KEEP = 1000;
 
     /** Throws IllegalArgumentException if a value is invalid. */
     public Schedule {
+      tiers = Objects.requireNonNullElse(tiers, RetentionTiers.NONE);
       if (!cron.equals(OFF)
           && (CronSchedule.problem(cron) != null
               || CronSchedule.parse(cron).next(Instant.EPOCH, ZoneOffset.UTC).isEmpty())) {
@@ -75,6 +77,10 @@ public record BackupSettings(
       if (keep < 1 || keep > MAX_KEEP) {
         throw new IllegalArgumentException("the number to keep must be from 1 to " + MAX_KEEP);
       }
+    }
+
+    public Schedule(String cron, int keep) {
+      this(cron, keep, RetentionTiers.NONE);
     }
 
     public Optional<Instant> next(Instant after) {

@@ -28,6 +28,7 @@ final class ManifestBuilder {
   private final String id;
   private final Instant time;
   private final BackupPlan plan;
+  private final BackupScope scope;
   private final Set<String> deleted;
   private final Map<String, VolumeCopy> fresh = new TreeMap<>();
   private final Map<String, HostCopy> hosts = new TreeMap<>();
@@ -40,12 +41,27 @@ final class ManifestBuilder {
   /**
    * @param deleted the planned volumes that no longer exist, which a backup may therefore lack
    */
-  ManifestBuilder(String id, Instant time, BackupPlan plan, Set<String> deleted) {
+  ManifestBuilder(
+      String id, Instant time, BackupPlan plan, BackupScope scope, Set<String> deleted) {
+    this.scope = scope;
     this.id = id;
     this.time = time;
     this.plan = plan;
     this.deleted = deleted;
     plan.omitted().forEach(this::omit);
+    if (!scope.isAll()) {
+      omitted.add("the latest data of the volumes other than those of " + scope);
+    }
+  }
+
+  /** Goes on reporting the failures of the volumes that this backup does not try again. */
+  void inheritProblems(Manifest previous) {
+    for (BackupPlan.Planned volume : plan.volumes().values()) {
+      String problem = previous.unsaved().get(volume.claim());
+      if (problem != null && !scope.includesClaim(volume.claim())) {
+        unsaved.put(volume.claim(), problem);
+      }
+    }
   }
 
   /** Names something that the backup leaves out by design. */
@@ -74,7 +90,9 @@ final class ManifestBuilder {
   void addNode(String node, NodeChannel.Outcome outcome) {
     nodes.add(node);
     List<BackupPlan.Planned> own =
-        plan.volumes().values().stream().filter(volume -> volume.node().equals(node)).toList();
+        plan.volumes().values().stream()
+            .filter(volume -> volume.node().equals(node) && scope.includesClaim(volume.claim()))
+            .toList();
     switch (outcome) {
       case NodeChannel.Done(var result) -> addResult(node, result);
       case NodeChannel.Failed(var cause) when own.isEmpty() ->
@@ -135,7 +153,12 @@ final class ManifestBuilder {
     for (BackupPlan.Planned volume : plan.volumes().values()) {
       Optional<VolumeCopy> best = history.best(volume.handle());
       best.ifPresent(copy -> volumes.put(volume.handle(), copy.withClaim(volume.claim())));
-      if (best.filter(copy -> copy.isGood() && copy.backup().equals(id)).isEmpty()) {
+      if (!scope.includesClaim(volume.claim())) {
+        if (best.isEmpty() && volume.hasData()) {
+          unsaved.putIfAbsent(
+              volume.claim(), "left out: the last backup was only of other volumes");
+        }
+      } else if (best.filter(copy -> copy.isGood() && copy.backup().equals(id)).isEmpty()) {
         explainMissing(volume, best.isPresent());
       }
     }
@@ -144,7 +167,7 @@ final class ManifestBuilder {
             .filter(copy -> Stream.ofNullable(volumes.get(copy.handle())).noneMatch(copy::isSameAs))
             .toList();
     earlierHosts.stream()
-        .filter(host -> nodes.contains(host.node()))
+        .filter(host -> !scope.isAll() || nodes.contains(host.node()))
         .forEach(host -> hosts.putIfAbsent(host.node(), host));
     Map<String, String> passwords = new TreeMap<>();
     Stream.concat(

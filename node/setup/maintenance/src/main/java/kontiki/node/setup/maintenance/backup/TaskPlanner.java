@@ -29,7 +29,7 @@ final class TaskPlanner {
   private final Map<String, List<VolumeCopy>> retainedByNamespace;
   private final Map<String, String> refusals = new HashMap<>();
 
-  TaskPlanner(BackupSettings settings, BackupPlan plan, CopyHistory history) {
+  TaskPlanner(BackupSettings settings, BackupPlan plan, BackupScope scope, CopyHistory history) {
     this.settings = settings;
 
     this.history = history;
@@ -38,6 +38,9 @@ final class TaskPlanner {
             .filter(copy -> !plan.volumes().containsKey(copy.handle()))
             .collect(Collectors.groupingBy(copy -> BackupPlan.namespaceOf(copy.claim())));
     for (BackupPlan.Planned volume : plan.volumes().values()) {
+      if (!scope.includesClaim(volume.claim())) {
+        continue;
+      }
       String namespace = BackupPlan.namespaceOf(volume.claim());
       if (retainedByNamespace.getOrDefault(namespace, List.of()).size() >= MAX_RETAINED_COPIES
           && history.best(volume.handle()).isEmpty()) {

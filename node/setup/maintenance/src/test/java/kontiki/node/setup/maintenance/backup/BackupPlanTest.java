@@ -230,7 +230,11 @@ class BackupPlanTest {
             """);
     var builder =
         new ManifestBuilder(
-            "20260131-030000", Instant.now(), BackupPlan.of(pvs, List.of()), Set.of());
+            "20260131-030000",
+            Instant.now(),
+            BackupPlan.of(pvs, List.of()),
+            BackupScope.ALL,
+            Set.of());
 
     builder.addNode(
         "n1",

@@ -16,6 +16,7 @@ import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupCreator;
 import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.BackupSuspension;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
@@ -51,6 +52,9 @@ final class ControlPlanes {
 
   /** How long the first control plane has been cut off, in all. */
   Duration timeCutOff = Duration.ZERO;
+
+  /** The volumes that the next backups copy. */
+  BackupScope scope = BackupScope.ALL;
 
   ControlPlanes(SimulatedCluster cluster, BackupModel model, Tenants tenants) {
     this.cluster = cluster;
@@ -188,7 +192,7 @@ final class ControlPlanes {
               .host()
               .write(directory.resolve("store.db"), datastore.getBytes(StandardCharsets.UTF_8));
         };
-    return new BackupCreator(context, context.settings().read(), controlPlane)
+    return new BackupCreator(context, context.settings().read(), scope, controlPlane)
         .run(lease, WORK, isScheduled)
         .errors();
   }

@@ -20,6 +20,7 @@ import kontiki.node.setup.host.system.MemoryFile;
 import kontiki.node.setup.host.system.MemoryHost;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
+import kontiki.node.setup.maintenance.backup.BackupScope;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
@@ -46,6 +47,7 @@ class VolumeChoicesTest {
 
   private SimulatedCluster cluster;
   private SimulatedKubelets kubelets;
+  private ControlPlanes controlPlanes;
   private BackupModel.Stored backup;
   private BackupSource.Whole source;
   private final List<DataLoss.Item> prompts = new ArrayList<>();
@@ -73,7 +75,8 @@ class VolumeChoicesTest {
     var model = new BackupModel(cluster.restic);
     var tenants = new Tenants(cluster, new SplittableRandom(1));
     cluster.clock.advance(Duration.ofHours(1));
-    assertThat(new ControlPlanes(cluster, model, tenants).backUp(false, 10)).isEmpty();
+    controlPlanes = new ControlPlanes(cluster, model, tenants);
+    assertThat(controlPlanes.backUp(false, 10)).isEmpty();
     model.observe(tenants.volumes(0).keySet());
     backup = model.backups().getFirst();
     source = new RestoreSteps(cluster, model, tenants, null).open(settings, backup);
@@ -360,5 +363,29 @@ class VolumeChoicesTest {
     kubelets.keepsDataFor = Duration.ofHours(1);
     restoreClaim("db", VolumeOptions.DEFAULT);
     assertThat(read("shop/db")).isEqualTo("saved");
+  }
+
+  @Test
+  void aBackupOfOnePvcIsUsedOnlyForThatPvc() throws Exception {
+    var db = new BackupScope("shop", "db");
+    controlPlanes.scope = db;
+    assertThat(controlPlanes.backUp(false, 10)).isEmpty();
+
+    BackupRepository repository = source.repository();
+    BackupRepository.Entry newest = repository.find(null, db);
+    assertThat(newest.scope()).isEqualTo(db);
+    assertThat(repository.manifest(newest).volumes())
+        .extracting(copy -> copy.claim() + " " + copy.backup())
+        .containsExactlyInAnyOrder("shop/db " + newest.id(), "shop/web " + source.id());
+    assertThat(repository.manifest(newest).hosts()).isEqualTo(source.manifest().hosts());
+    for (BackupScope wider : List.of(new BackupScope("shop", ""), BackupScope.ALL)) {
+      assertThat(repository.find(null, wider).id()).isEqualTo(source.id());
+    }
+
+    controlPlanes.scope = new BackupScope("shop", "bd");
+    assertThat(controlPlanes.backUp(false, 10))
+        .singleElement()
+        .asString()
+        .contains("does not exist");
   }
 }
