@@ -27,6 +27,7 @@ import kontiki.node.setup.host.outbound.NodeResolvConf;
 import kontiki.node.setup.host.processes.ClusterCgroups;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.system.DirectoryTrees;
+import kontiki.node.setup.host.system.VolumeDirectory;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.spec.CertificatePlanner;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -111,6 +112,8 @@ public final class ClusterUpSequence {
           "If the network is incomplete, remove the processes and mounts that are left.";
       steps.add(new Step("clean-up", effect, this::cleanUpLeftovers));
     }
+    steps.add(
+        steps.removeLast().andThen(() -> new VolumeDirectory(layout).apply(spec, printer::step)));
     steps.add(
         new Step(
             "start-supervisor",

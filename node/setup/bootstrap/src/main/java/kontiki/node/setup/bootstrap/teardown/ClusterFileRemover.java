@@ -19,6 +19,7 @@ import kontiki.node.setup.host.system.CreatedDirectories;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.HostMounts;
 import kontiki.node.setup.host.system.LocalHost;
+import kontiki.node.setup.host.system.VolumeDirectory;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSlot;
@@ -115,6 +116,7 @@ public record ClusterFileRemover(ClusterSpec spec, Consumer<String> progress) {
         "delete-data",
         "Delete %s, with all objects, keys, volumes and images.".formatted(spec.dataDirectory()),
         () -> {
+          new VolumeDirectory(spec.layout()).deleteAll();
           deleteDataDirectory();
           deactivate();
           progress.accept(spec.dataDirectory() + " removed");

@@ -18,6 +18,7 @@ import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.HostMounts;
+import kontiki.node.setup.host.system.VolumeDirectory;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.pki.ca.CertificateSet;
@@ -96,6 +97,7 @@ public final class NodeTeardown {
     }
     Files.deleteIfExists(layout.kubeconfig(node + "-kubelet"));
     Files.deleteIfExists(layout.kubeconfig(node + "-proxy"));
+    new VolumeDirectory(layout).delete(node);
     DirectoryTrees.delete(layout.node(node));
   }
 }

@@ -22,6 +22,7 @@ import kontiki.node.setup.cli.options.NodeIpFlag;
 import kontiki.node.setup.cli.options.PodNetworkFlag;
 import kontiki.node.setup.cli.options.ProxyModeFlag;
 import kontiki.node.setup.cli.options.RegistryFlags;
+import kontiki.node.setup.cli.options.VolumeDirFlag;
 import kontiki.node.setup.cli.phase.InitPhase;
 import kontiki.node.setup.cli.phase.InitPhaseFlags;
 import kontiki.node.setup.cli.token.TokenCommand;
@@ -127,6 +128,7 @@ public final class InitCommand extends HostCommand {
 
   @Mixin private ComponentFlags components = new ComponentFlags();
   @Mixin private RegistryFlags registries = new RegistryFlags();
+  @Mixin private VolumeDirFlag volumeDir = new VolumeDirFlag();
 
   @Option(
       names = "--service-cidr",
@@ -278,7 +280,12 @@ public final class InitCommand extends HostCommand {
     ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(withIngress(base))));
     var options =
         new InitSteps.Options(
-            existing.isPresent(), certificateValidity, kubeletConfig, registries, wanted);
+            existing.isPresent(),
+            certificateValidity,
+            kubeletConfig,
+            registries,
+            volumeDir,
+            wanted);
     var tokens = new InitFinalizer.Tokens(token, tokenTtl, uploadCerts, certificateKey);
     try (var finalizer = new InitFinalizer(cluster, options, tokens, podNetwork.mode(), out())) {
       var steps = new InitSteps(cluster, options, finalizer, starter, printer);

@@ -13,6 +13,7 @@ import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.options.RegistryFlags;
+import kontiki.node.setup.cli.options.VolumeDirFlag;
 import kontiki.node.setup.cli.phase.InitPhase;
 import kontiki.node.setup.spec.CertificatePlanner;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -44,16 +45,17 @@ record InitSteps(
       @Nullable Duration certificateValidity,
       String kubeletConfig,
       RegistryFlags registries,
+      VolumeDirFlag volumeDir,
       Set<InitPhase> phases) {}
 
-  List<Step> all() {
+  List<Step> all() throws IOException {
     ClusterDataDirLayout layout = cluster.layout();
     // On a control plane that has joined, the marker is that of an unfinished join.
     boolean isNew =
         !options.exists() || (cluster.joined().isEmpty() && ProgressMarker.SETUP.isSet(layout));
     List<Step> steps = new ArrayList<>();
     if (isStarted()) {
-      steps.addAll(options.registries().save(cluster));
+      steps.addAll(hostSettings());
       steps.add(starter.update(cluster, options.registries()::hasChanged));
       if (options.phases().contains(InitPhase.SERVICE)) {
         steps.add(starter.startAtBoot(cluster));
@@ -86,9 +88,15 @@ record InitSteps(
     }
   }
 
-  private List<Step> start(boolean setsValidity) {
+  private List<Step> hostSettings() throws IOException {
+    List<Step> steps = new ArrayList<>(options.registries().save(cluster));
+    steps.addAll(options.volumeDir().steps(cluster, printer::step));
+    return steps;
+  }
+
+  private List<Step> start(boolean setsValidity) throws IOException {
     List<Step> steps = new ArrayList<>(List.of(ClusterUpSequence.writeSpec(cluster)));
-    steps.addAll(options.registries().save(cluster));
+    steps.addAll(hostSettings());
     if (!ClusterStarter.isRunning(cluster)) {
       steps.addAll(ClusterStarter.saveKubeletConfig(cluster, options.kubeletConfig()));
     }
@@ -108,7 +116,7 @@ record InitSteps(
           "there is no control plane on this host yet: 'init phase %s' requires '%s init' first"
               .formatted(phase.phaseName(), ProgramName.NAME));
     }
-    List<Step> steps = new ArrayList<>(options.registries().save(cluster));
+    List<Step> steps = hostSettings();
     steps.add(
         switch (phase) {
           case PREFLIGHT ->

@@ -30,6 +30,7 @@ import kontiki.node.setup.cli.options.ComponentFlags;
 import kontiki.node.setup.cli.options.NodeIpFlag;
 import kontiki.node.setup.cli.options.ProxyModeFlag;
 import kontiki.node.setup.cli.options.RegistryFlags;
+import kontiki.node.setup.cli.options.VolumeDirFlag;
 import kontiki.node.setup.cli.phase.CommandPhase;
 import kontiki.node.setup.cli.phase.PhaseFlags;
 import kontiki.node.setup.cli.phase.PhaseSubcommand;
@@ -151,6 +152,7 @@ public final class JoinCommand extends HostCommand {
 
   @Mixin private ComponentFlags components = new ComponentFlags();
   @Mixin private RegistryFlags registries = new RegistryFlags();
+  @Mixin private VolumeDirFlag volumeDir = new VolumeDirFlag();
   @Mixin private PhaseFlags phases = new PhaseFlags();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
@@ -257,6 +259,7 @@ public final class JoinCommand extends HostCommand {
     ControlPlaneJoin.requireCanResume(cluster);
     List<Step> steps = new ArrayList<>(replaceInvalidCertificates(cluster, printer));
     steps.addAll(registries.save(cluster));
+    steps.addAll(volumeDir.steps(cluster, printer::step));
     if (isSelected(CommandPhase.START) && ClusterLocator.isStarted(cluster)) {
       steps.add(starter.update(cluster, registries::hasChanged));
       if (isSelected(CommandPhase.ENABLE)) {
@@ -347,6 +350,7 @@ public final class JoinCommand extends HostCommand {
       List<Step> steps = new ArrayList<>(List.of(preflight.andThen(() -> begin(cluster.layout()))));
       steps.add(ClusterUpSequence.writeSpec(cluster));
       steps.addAll(registries.save(cluster));
+      steps.addAll(volumeDir.steps(cluster, printer::step));
       steps.addAll(
           ClusterStarter.saveKubeletConfig(
               cluster,

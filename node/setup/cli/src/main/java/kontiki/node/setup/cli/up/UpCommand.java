@@ -30,6 +30,7 @@ import kontiki.node.setup.cli.options.IpFamilyFlag;
 import kontiki.node.setup.cli.options.PodNetworkFlag;
 import kontiki.node.setup.cli.options.ProxyModeFlag;
 import kontiki.node.setup.cli.options.RegistryFlags;
+import kontiki.node.setup.cli.options.VolumeDirFlag;
 import kontiki.node.setup.host.network.ClusterSlotAllocator;
 import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
@@ -134,6 +135,7 @@ public final class UpCommand extends HostCommand {
   @Mixin private ContainerFlags container = new ContainerFlags();
   @Mixin private ContainerSettings containerSettings = new ContainerSettings();
   @Mixin private RegistryFlags registries = new RegistryFlags();
+  @Mixin private VolumeDirFlag volumeDir = new VolumeDirFlag();
 
   @Option(
       names = "--isolated",
@@ -239,7 +241,8 @@ public final class UpCommand extends HostCommand {
   private List<Step> updateSteps(
       ClusterSpec existing, ClusterSpec cluster, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
-    List<Step> steps = new ArrayList<>(registries.save(cluster));
+    List<Step> steps = new ArrayList<>(volumeDir.steps(cluster, printer::step));
+    steps.addAll(registries.save(cluster));
     boolean hasOtherChanges = !steps.isEmpty() || !cluster.equals(existing);
     List<Step> resize = resize(existing, printer);
     steps.addAll(resize);
@@ -291,6 +294,7 @@ public final class UpCommand extends HostCommand {
     steps.add(ClusterUpSequence.writeSpec(cluster));
     steps.addAll(SystemdServiceControl.bindSteps(cluster));
     steps.addAll(registries.save(cluster));
+    steps.addAll(volumeDir.steps(cluster, printer::step));
     steps.addAll(new ClusterUpSequence(cluster, printer).steps(this::tolerateInService));
     if (SystemdServiceControl.isInsideUnit()) {
       return steps;
