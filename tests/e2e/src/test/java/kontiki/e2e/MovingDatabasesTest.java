@@ -59,7 +59,7 @@ class MovingDatabasesTest {
   void aBusyDatabaseLosesNothing() {
     start("beta");
     namespace.awaitReadyPods(1, "app=db");
-    inDatabase("db-0", "pgbench --initialize --quiet --init-steps=dtGp --scale=" + SCALE);
+    inDatabase("db-0", "pgbench --initialize --quiet --init-steps=dtgvp --scale=" + SCALE);
     inDatabase("db-0", "psql -c", "create table rows (number int primary key)");
     testbed.step("its size is " + inDatabase("db-0", "du -sh /data/base/base"));
     namespace.applyResource("storage/database-client.yaml");

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -158,7 +159,7 @@ final class MoveHistory {
     }
     hasFaults = false;
     for (int step = 0; !isSettled(); step++) {
-      assertThat(step).as("steps until all is well again").isLessThan(MAX_HEALING_STEPS);
+      assertThat(step).as(this::describeUnsettled).isLessThan(MAX_HEALING_STEPS);
       now = now.plusSeconds(1);
       application.step();
       handles.forEach(handle -> reconcile(0, handle));
@@ -179,6 +180,14 @@ final class MoveHistory {
   /** Returns the phases in which a process or a host has died. */
   Set<VolumeMove.Phase> interruptedPhases() {
     return interrupted;
+  }
+
+  private String describeUnsettled() {
+    return "steps until all is well again, with the PVs %s, the pod %s and the directories %s"
+        .formatted(
+            handles.stream().map(each -> latest(each).getMetadata().getAnnotations()).toList(),
+            application.pods().getFirst().getSpec().getNodeName(),
+            nodes.stream().map(node -> Arrays.toString(node.disks.toFile().list())).toList());
   }
 
   private boolean isSettled() throws IOException {
@@ -319,7 +328,7 @@ final class MoveHistory {
   /** Returns what an informer may have: one of the last versions. */
   PersistentVolume recentVersionOf(String handle) {
     List<PersistentVolume> all = versions.get(handle);
-    boolean isStale = hasFaults && moveOf(handle).isPresent() && chance(0.3);
+    boolean isStale = hasFaults && chance(0.3);
     return all.get(Math.max(0, all.size() - 1 - (isStale ? random.nextInt(5) : 0)));
   }
 

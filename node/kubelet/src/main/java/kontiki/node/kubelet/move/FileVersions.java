@@ -45,8 +45,8 @@ final class FileVersions {
   /** Sorted. */
   private long[] previous = new long[0];
 
-  /** The disk space and the inodes of a tree. */
-  record Size(long bytes, long inodes) {}
+  /** The disk space and the inodes of a tree, and whether any of its files is sparse. */
+  record Size(long bytes, long inodes, boolean hasHoles) {}
 
   /** What the old node has listed. */
   static final class Listing {
@@ -96,6 +96,7 @@ final class FileVersions {
     out.writeBoolean(false);
     out.writeLong(size.bytes());
     out.writeLong(size.inodes());
+    out.writeBoolean(size.hasHoles());
     out.flush();
   }
 
@@ -129,7 +130,7 @@ final class FileVersions {
       }
     }
     return new Listing(
-        new Size(in.readLong(), in.readLong()),
+        new Size(in.readLong(), in.readLong(), in.readBoolean()),
         versions.build().sorted().toArray(),
         unchanged.build().sorted().toArray());
   }
@@ -158,7 +159,7 @@ final class FileVersions {
     try (PathHandle root = PathHandle.of(directory);
         Walk walk = new Walk(root.duplicate(), files)) {
       TreeWalker.walk(root, walk);
-      return new Size(walk.bytes, walk.inodes);
+      return new Size(walk.bytes, walk.inodes, walk.hasHoles);
     }
   }
 
@@ -168,6 +169,7 @@ final class FileVersions {
     private PathHandle parent;
     private long bytes;
     private long inodes;
+    private boolean hasHoles;
 
     Walk(PathHandle root, FileVisitor files) {
       this.parent = root;
@@ -193,6 +195,7 @@ final class FileVersions {
         pathHashes.addLast(path);
         enter(entry.duplicate());
       } else if (status.isRegularFile()) {
+        hasHoles |= status.allocatedBytes() < status.size();
         files.visit(path, name, parent, entry);
       }
     }

@@ -43,7 +43,7 @@ final class Rsync {
   private static final String RECEIVER =
       """
       exec 9<"$DIRECTORY" 3<&0 4>&1 1>&2 </dev/null
-      flock 9 && exec rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete \\
+      flock 9 && exec rsync --archive --hard-links --acls --xattrs $HOLES --numeric-ids --delete \\
         --inplace --modify-window=-1 --timeout=600 --blocking-io \\
         --rsh "sh -c 'exec 5<&0; cat <&5 >&4 & exec cat <&3' sh" node::volume/ "$DIRECTORY/"
       """;
@@ -86,22 +86,32 @@ final class Rsync {
 
   static CommandRunner.Result send(Path directory, InputStream in, OutputStream out)
       throws IOException, InterruptedException {
-    return run(SENDER, directory, in, out, _ -> {});
+    return run(command(SENDER, directory), in, out, _ -> {});
   }
 
+  /**
+   * @param hasHoles makes holes of all zeros, which costs time and gives up space that a database
+   *     has reserved
+   */
   static CommandRunner.Result receive(
-      Path directory, InputStream in, OutputStream out, Listener listener)
+      Path directory, boolean hasHoles, InputStream in, OutputStream out, Listener listener)
       throws IOException, InterruptedException {
-    return run(RECEIVER, directory, in, out, listener);
+    ProcessBuilder builder = command(RECEIVER, directory);
+    builder.environment().put("HOLES", hasHoles ? "--sparse" : "");
+    return run(builder, in, out, listener);
+  }
+
+  private static ProcessBuilder command(String script, Path directory) {
+    ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
+    builder.environment().keySet().retainAll(Set.of("PATH"));
+    builder.environment().put("DIRECTORY", directory.toString());
+    return builder;
   }
 
   /** The caller closes the connection afterwards, which ends the threads that still wait on it. */
   private static CommandRunner.Result run(
-      String script, Path directory, InputStream in, OutputStream out, Listener listener)
+      ProcessBuilder builder, InputStream in, OutputStream out, Listener listener)
       throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
-    builder.environment().keySet().retainAll(Set.of("PATH"));
-    builder.environment().put("DIRECTORY", directory.toString());
     Process process = builder.start();
     try {
       Future<String> errors = inBackground(() -> readStart(process.getErrorStream()));

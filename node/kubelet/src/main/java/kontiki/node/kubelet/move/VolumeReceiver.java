@@ -54,7 +54,11 @@ final class VolumeReceiver implements MoveHost.Receiver {
       volumeBytes = listing.size.bytes();
       CommandRunner.Result result =
           Rsync.receive(
-              directory, connection.in(), connection.out(), bytes -> received(bytes, space));
+              directory,
+              listing.size.hasHoles(),
+              connection.in(),
+              connection.out(),
+              bytes -> received(bytes, space));
       if (!result.isSuccess() && (isLast || !INCOMPLETE_FILES.contains(result.exitCode()))) {
         throw new IOException(result.firstError());
       }

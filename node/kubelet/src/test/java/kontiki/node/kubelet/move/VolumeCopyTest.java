@@ -105,7 +105,17 @@ class VolumeCopyTest {
       for (int change = 0; change < 25; change++) {
         change();
       }
-      receiver.copy("", true);
+      // With a sparse file in the volume, rsync punches holes for the zeros of all files.
+      try (var sparse = new RandomAccessFile(volume.resolve("sparse").toFile(), "rw")) {
+        sparse.setLength(random.nextBoolean() ? SIZE : 0);
+      }
+      try {
+        receiver.copy("", true);
+      } catch (IOException failed) {
+        // rsync reports this once when a hard link replaces a directory. A move repeats the pass.
+        assertThat(failed).hasMessageContaining("ACL_TYPE_DEFAULT");
+        receiver.copy("", true);
+      }
       assertThat(describe(copy)).as("seed %d, round %d", seed, round).isEqualTo(describe(volume));
     }
   }

@@ -81,7 +81,8 @@ public record MoveConditions(ApiClient client, Cache cache, InstantSource clock)
         pods(group).stream().filter(pod -> Pods.nodeName(pod).equals(node)).toList(), false);
   }
 
-  private Optional<String> evict(List<Pod> pods, boolean isDryRun) {
+  /** Returns why one of the pods must stay. */
+  Optional<String> evict(List<Pod> pods, boolean isDryRun) {
     for (Pod pod : pods) {
       try {
         if (!Pods.isTerminating(pod) && !Pods.nodeName(pod).isEmpty()) {
@@ -99,7 +100,7 @@ public record MoveConditions(ApiClient client, Cache cache, InstantSource clock)
     return Optional.empty();
   }
 
-  private List<Pod> pods(List<PersistentVolume> group) {
+  List<Pod> pods(List<PersistentVolume> group) {
     Map<String, Pod> pods = new TreeMap<>();
     group.stream()
         .flatMap(volume -> MovableVolumes.claimKey(volume).stream())

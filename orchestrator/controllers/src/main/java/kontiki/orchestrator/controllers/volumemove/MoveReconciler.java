@@ -56,6 +56,7 @@ public final class MoveReconciler {
   private final Resource<PersistentVolume> volumes;
   private final Resource<Node> nodes;
   private final MoveConditions conditions;
+  private final StrayPodEvictor strays;
   private final Events events;
   private final InstantSource clock;
 
@@ -69,6 +70,7 @@ public final class MoveReconciler {
     this.volumes = client.resource(PersistentVolume.class);
     this.nodes = client.resource(Node.class).withTimeout(NODE_TIMEOUT);
     this.conditions = new MoveConditions(client, cache, clock);
+    this.strays = new StrayPodEvictor(conditions, clock);
     this.events = events;
     this.clock = MonotonicClock.of(clock);
   }
@@ -88,10 +90,11 @@ public final class MoveReconciler {
   public @Nullable Duration reconcile(String name) {
     PersistentVolume volume = volumes.find(name).orElse(null);
     VolumeMove move = volume == null ? null : VolumeMove.of(volume).orElse(null);
+    Duration strayDelay = volume == null ? null : strays.evictPodsOnOtherNodes(volume);
     if (volume == null || move == null) {
       outages.remove(name);
       nextReports.remove(name);
-      return null;
+      return strayDelay;
     }
     if (!move.leader().equals(name)) {
       return adoptIfLeaderIsGone(volume, move);
@@ -162,11 +165,7 @@ public final class MoveReconciler {
               move,
               group,
               () -> write(leader, move.with(Phase.CANCELLED, move.status())));
-      case MOVED -> {
-        // A scheduler with an old view of the PV may have sent a pod to the old node.
-        var _ = conditions.evictFrom(move.from(), group);
-        yield await(move.from(), move, group, () -> finish(move, group));
-      }
+      case MOVED -> await(move.from(), move, group, () -> finish(move, group));
       case CANCELLED -> await(move.to(), move, group, () -> finish(move, group));
     };
   }
@@ -325,6 +324,7 @@ public final class MoveReconciler {
     if (NodeDisk.node(volume).equals(next.node())) {
       return changed;
     }
+    changed.getMetadata().getAnnotations().put(VolumeMove.MOVED_FROM, NodeDisk.node(volume));
     Node gone = new NodeBuilder().withNewMetadata().withName(next.node()).endMetadata().build();
     return NodeDisk.onNode(changed, nodes.find(next.node()).orElse(gone));
   }

@@ -47,7 +47,7 @@ record MetadataSetting(
           federation.kontiki.io/finished-jobs
           federation.kontiki.io/spec-hash federation.kontiki.io/update-ids federation.kontiki.io/user
           node-disk.kontiki.io/free-bytes node-disk.kontiki.io/has-data node-disk.kontiki.io/owner
-          node-disk.kontiki.io/move node-disk.kontiki.io/move-error
+          node-disk.kontiki.io/move node-disk.kontiki.io/move-error node-disk.kontiki.io/moved-from
           node-disk.kontiki.io/to-be-copied-from node-disk.kontiki.io/to-be-restored-from
           """
               .split("\\s+"));

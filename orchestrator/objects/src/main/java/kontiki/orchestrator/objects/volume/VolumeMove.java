@@ -31,6 +31,9 @@ public record VolumeMove(
   /** The annotation on a leader that says why its last move has failed. */
   public static final String ERROR = NodeDisk.DRIVER + "/move-error";
 
+  /** The annotation on a PV that has been on another node before, with that node's name. */
+  public static final String MOVED_FROM = NodeDisk.DRIVER + "/moved-from";
+
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
   /** The phases of a move. A move never returns to an earlier one. */

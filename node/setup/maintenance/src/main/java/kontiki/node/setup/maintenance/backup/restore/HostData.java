@@ -211,6 +211,11 @@ final class HostData {
     }
   }
 
+  /** Returns the planned volumes that have moved from this host to another node. */
+  List<Volume> movedVolumes() {
+    return volumes.stream().filter(volume -> volume.origin() == Origin.MOVED).toList();
+  }
+
   /** Returns whether {@link #restore} changes what a running kubelet has in memory. */
   boolean needsStoppedKubelet() {
     return volumes.stream().anyMatch(volume -> volume.origin() == Origin.DELETED);

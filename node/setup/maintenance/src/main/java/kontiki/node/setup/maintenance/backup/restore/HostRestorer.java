@@ -122,7 +122,7 @@ public final class HostRestorer {
     command.start(cluster);
     data.loadImages();
     failures.addAll(data.failures());
-    List<String> unseen = reconcile(cluster, replaced);
+    List<String> unseen = reconcile(cluster, replaced, data);
     printSummary(cluster, replaced, unseen);
     return cluster;
   }
@@ -314,7 +314,8 @@ public final class HostRestorer {
   }
 
   /** Returns the nodes that did not respond. */
-  private List<String> reconcile(ClusterSpec cluster, Optional<ReplacedState> replaced)
+  private List<String> reconcile(
+      ClusterSpec cluster, Optional<ReplacedState> replaced, HostData data)
       throws IOException, InterruptedException {
     try (ApiClient client = KubeconfigGenerator.connectAsAdmin(cluster)) {
       if (cluster.network().isHostNode()) {
@@ -334,6 +335,12 @@ public final class HostRestorer {
             node -> unseen.contains(node) || !nodes.contains(node));
       }
       failures.addAll(reconciler.failures());
+      data.movedVolumes().stream()
+          .filter(volume -> !reconciler.hasSeen(volume.handle()))
+          .forEach(volume ->
+              failures.add(
+                  "%s has moved since the backup, and no running node has it: restore its new node, or else the PVC"
+                      .formatted(volume.claim())));
       return unseen;
     }
   }

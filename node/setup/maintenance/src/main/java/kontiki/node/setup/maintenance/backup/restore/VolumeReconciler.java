@@ -5,9 +5,11 @@ import static kontiki.node.setup.maintenance.backup.restore.ClaimVolumes.nodeOf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,6 +38,7 @@ final class VolumeReconciler {
   private final HostCommands command;
   private final Supplier<List<JsonObject>> replacedPvs;
   private final List<String> failures = new ArrayList<>();
+  private final Set<String> seen = new HashSet<>();
   private @Nullable List<JsonObject> earlier;
 
   /**
@@ -49,6 +52,11 @@ final class VolumeReconciler {
 
   List<String> failures() {
     return failures;
+  }
+
+  /** Returns whether a node that has responded has a volume's directory. */
+  boolean hasSeen(String handle) {
+    return seen.contains(handle);
   }
 
   /** Returns NAMESPACE/NAME of a PV's PVC, or the PV's name if it has none. */
@@ -76,6 +84,7 @@ final class VolumeReconciler {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
+    handles.values().forEach(seen::addAll);
     Map<String, JsonObject> pvs = currentPvs();
     for (String node : nodes) {
       if (handles.containsKey(node)) {
@@ -159,10 +168,13 @@ final class VolumeReconciler {
   /** A node that cannot be asked may have the directory too, unless the newer PV says otherwise. */
   private boolean hasMoved(
       String handle, JsonObject pv, String node, Map<String, List<String>> byNode) {
-    return !nodeOf(pv).isEmpty()
-        && !nodeOf(pv).equals(node)
-        && byNode.values().stream().filter(handles -> handles.contains(handle)).count() == 1
-        && (byNode.containsKey(nodeOf(pv)) || replaced(node, handle).isPresent());
+    if (nodeOf(pv).isEmpty() || nodeOf(pv).equals(node)) {
+      return false;
+    }
+    Map<String, List<String>> known = new HashMap<>(byNode);
+    boolean isOldNodeKnown = known.containsKey(nodeOf(pv)) || list(nodeOf(pv), known);
+    return known.values().stream().filter(handles -> handles.contains(handle)).count() == 1
+        && (isOldNodeKnown || replaced(node, handle).isPresent());
   }
 
   private void follow(String node, JsonObject pv) {
