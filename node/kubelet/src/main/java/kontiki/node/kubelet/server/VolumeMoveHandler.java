@@ -8,6 +8,7 @@ import kontiki.node.kubelet.move.VolumeMoveAgent;
 import kontiki.node.kubelet.move.VolumeSender;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.component.auth.RequestUser;
 import kontiki.orchestrator.objects.volume.MoveReport;
 import kontiki.orchestrator.objects.volume.NodeDisk;
@@ -22,7 +23,7 @@ public record VolumeMoveHandler(VolumeMoveAgent agent, InstantSource clock) {
   void sync(HttpExchange exchange, String handle, JsonObject request) {
     try {
       MoveReport report = agent.sync(handle, request.stringOrEmpty(MoveReport.SOURCE));
-      KubeletServer.respondJson(exchange, kontiki.orchestrator.client.Json.write(report));
+      KubeletServer.respondJson(exchange, Json.write(report));
     } catch (IOException | ApiException failed) {
       throw new KubeletHttpException(422, failed.toString());
     }

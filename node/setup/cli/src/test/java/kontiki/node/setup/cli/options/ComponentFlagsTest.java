@@ -245,6 +245,8 @@ class ComponentFlagsTest {
             "horizontal-pod-autoscaler-sync-period",
             "cluster-dns",
             "host-gateway-ip",
+            "datastore-dirs",
+            "other-log-dirs",
             "relay-loopback-ports",
             "upstream-dns");
   }
