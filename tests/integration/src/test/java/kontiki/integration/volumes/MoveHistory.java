@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +34,6 @@ import kontiki.orchestrator.controllers.volumemove.MoveReconciler;
 import kontiki.orchestrator.objects.volume.MoveReport;
 import kontiki.orchestrator.objects.volume.NodeDisk;
 import kontiki.orchestrator.objects.volume.VolumeMove;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -80,7 +75,7 @@ final class MoveHistory {
     volumes = new ApiClient(api).resource(PersistentVolume.class);
     for (int i = 0; i < 3; i++) {
       nodes.add(new SimulatedNode("n" + i, directory.resolve("n" + i), this));
-      new ApiClient(api).resource(Node.class).create(nodeObject(i));
+      new ApiClient(api).resource(Node.class).create(MoveFixtures.node(i));
     }
     for (int i = random.nextInt(2); i < 2; i++) {
       createVolume("pvc-0000000" + i);
@@ -89,42 +84,12 @@ final class MoveHistory {
     controllers.addAll(List.of(newController(), newController()));
   }
 
-  private static Node nodeObject(int number) {
-    return new NodeBuilder()
-        .withNewMetadata()
-        .withName("n" + number)
-        .endMetadata()
-        .withNewStatus()
-        .addNewAddress("n" + number, "InternalIP")
-        .withNewDaemonEndpoints()
-        .withNewKubeletEndpoint(10250)
-        .endDaemonEndpoints()
-        .endStatus()
-        .build();
-  }
-
   private void createVolume(String handle) throws IOException {
-    PersistentVolume volume =
-        new PersistentVolumeBuilder()
-            .withNewMetadata()
-            .withName(handle)
-            .endMetadata()
-            .withNewSpec()
-            .withNewCsi()
-            .withDriver(NodeDisk.DRIVER)
-            .withVolumeHandle(handle)
-            .endCsi()
-            .withNewClaimRef()
-            .withNamespace("default")
-            .withName(handle)
-            .endClaimRef()
-            .endSpec()
-            .withNewStatus()
-            .withPhase("Bound")
-            .endStatus()
-            .build();
+    PersistentVolume volume = MoveFixtures.boundVolume(handle);
+
     versions.put(
-        handle, new ArrayList<>(List.of(volumes.create(NodeDisk.onNode(volume, nodeObject(0))))));
+        handle,
+        new ArrayList<>(List.of(volumes.create(NodeDisk.onNode(volume, MoveFixtures.node(0))))));
     handles.add(handle);
     Files.writeString(
         Files.createDirectory(nodes.getFirst().disks.resolve(handle)).resolve(SimulatedNode.FILE),
@@ -415,7 +380,8 @@ final class MoveHistory {
 
     private Answer execute(ApiRequest request) throws IOException {
       if (request.path().contains("/proxy/")) {
-        return new Response(200, Json.write(callNode(request).orElseThrow(Network::unreachable)));
+        return new MoveFixtures.Response(
+            200, Json.write(callNode(request).orElseThrow(Network::unreachable)));
       } else if (request.path().endsWith("/eviction")) {
         JsonNode options = Json.tree(request.body()).path("deleteOptions");
         if (hasFaults && chance(faultRate / 4)) {
@@ -423,7 +389,7 @@ final class MoveHistory {
         } else if (!options.has("dryRun")) {
           application.evict(options.path("preconditions").path("uid").asString());
         }
-        return new Response(201, Json.write(Map.of()));
+        return new MoveFixtures.Response(201, Json.write(Map.of()));
       }
       Answer answer = api.send(request);
       if (request.method().equals("PUT") && answer.status() == 200) {
@@ -435,34 +401,6 @@ final class MoveHistory {
     @Override
     public String server() {
       return "memory";
-    }
-
-    @Override
-    public void close() {}
-  }
-
-  private static final class Response implements ApiTransport.Answer {
-    private final int status;
-    private final InputStream body;
-
-    Response(int status, byte[] body) {
-      this.status = status;
-      this.body = new ByteArrayInputStream(body);
-    }
-
-    @Override
-    public int status() {
-      return status;
-    }
-
-    @Override
-    public @Nullable String header(String name) {
-      return null;
-    }
-
-    @Override
-    public InputStream body() {
-      return body;
     }
 
     @Override

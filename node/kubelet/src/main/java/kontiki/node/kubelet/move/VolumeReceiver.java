@@ -27,6 +27,7 @@ final class VolumeReceiver implements MoveHost.Receiver {
   private final FileVersions versions = new FileVersions();
   private final AtomicLong receivedBytes = new AtomicLong();
   private volatile long volumeBytes;
+  private volatile boolean hasReceivedAll;
 
   /** Both directions of a connection to a {@link VolumeSender}. */
   record Connection(InputStream in, OutputStream out, Closeable socket) {}
@@ -44,6 +45,7 @@ final class VolumeReceiver implements MoveHost.Receiver {
   @Override
   public void copy(String source, boolean isLast) throws IOException, InterruptedException {
     receivedBytes.set(0);
+    hasReceivedAll = false;
     Rsync.awaitEarlierReceivers(directory);
     Connection connection = connector.connect(source, isLast);
     try (var _ = connection.socket()) {
@@ -62,6 +64,7 @@ final class VolumeReceiver implements MoveHost.Receiver {
       if (!result.isSuccess() && (isLast || !INCOMPLETE_FILES.contains(result.exitCode()))) {
         throw new IOException(result.firstError());
       }
+      hasReceivedAll = true;
     }
   }
 
@@ -89,6 +92,9 @@ final class VolumeReceiver implements MoveHost.Receiver {
 
   @Override
   public String progress() {
+    if (hasReceivedAll) {
+      return "writing the files to disk";
+    }
     long bytes = receivedBytes.get();
     return bytes == 0
         ? "listing the files"

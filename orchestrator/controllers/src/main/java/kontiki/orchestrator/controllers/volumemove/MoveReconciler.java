@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It gives the nodes no orders. It asks them to read the PV and do their part of its phase, and
  * moves on when they report that part as done. Each change of a PV is conditional on the version
- * that was read. So a late request, or a second controller that believes it is the leader, changes
+ * that was read. So a late request, or a controller that has lost its Lease unnoticed, changes
  * nothing. Thread-safe for different PVs.
  */
 public final class MoveReconciler {
