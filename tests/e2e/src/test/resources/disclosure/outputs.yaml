@@ -63,7 +63,7 @@ skipped:
   they change something: [up, down, init, join, reset, migrate, simulate, upgrade apply, upgrade cluster, image load, image rm,
     registry set, registry remove, secrets rotate, token create, token delete, backup configure, backup create, backup restore, backup rm,
     backup start, ctl apply, ctl bench, ctl create, ctl delete, ctl expose, ctl run, ctl scale, ctl undo,
-    ctl annotate, ctl certificate, ctl cordon, ctl drain, ctl edit, ctl label, ctl patch, ctl set, ctl taint, ctl uncordon,
+    ctl annotate, ctl certificate, ctl cordon, ctl drain, ctl edit, ctl label, ctl move, ctl patch, ctl set, ctl taint, ctl uncordon,
     ctl rollout pause, ctl rollout restart, ctl rollout resume, ctl rollout undo]
   they are servers: [apiserver, controllers, dashboard, etcd, gateway, kubelet, proxy, scheduler, together]
   their user can read every Secret or the pod's: [kv, backup show, backup verify, ctl cp, ctl exec, ctl port-forward]

@@ -52,7 +52,8 @@ class KubectlDifferentialTest {
   /** The flags that kubectl does not have, and those that the test itself sets or cannot stop. */
   private static final Pattern NOT_GENERATED =
       Pattern.compile(
-          "(problems|timeline|tree|claims|history|undo|why|bench) .*|.*"
+          "(problems|timeline|tree|claims|disks|move|history|undo|why|bench) .*|drain"
+              + " --move-volumes|.*"
               + " --(help|version|kubeconfig|context|contexts|cluster-name|connect-timeout|kustomize|history)|logs"
               + " --(search|all-namespaces|field|until|node|join-stack-traces|output|purge|all|yes)|(logs|events)"
               + " --(grep|fixed-strings|ignore-case)|events --(since|watch)|top node --namespace");
