@@ -22,7 +22,7 @@ import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.TreeWalker;
 
 /**
- * Tells rsync which files it must compare.
+ * Finds the files that may have changed since the last pass, and makes rsync compare them.
  *
  * <p>rsync skips a file whose size and modification time are equal on both nodes. That misses a
  * write through {@code mmap}, a program that sets the time back, and two files that swap names.

@@ -307,7 +307,7 @@ public final class VolumeMoveAgent {
     return Optional.empty();
   }
 
-  /** Only a person can tell which of two directories has the right data. */
+  /** Refuses the move if both directories exist, because either may have the right data. */
   private static void requireNoOtherDirectory(MoveDirectory own) throws MoveRefusedException {
     if (Files.exists(own.path()) && Files.exists(own.volume())) {
       throw new MoveRefusedException(

@@ -53,7 +53,7 @@ public final class DirectoryMeter {
   public record Measurement(DiskUsage usage, Instant time) {}
 
   /**
-   * @param identity tells a directory from another that has replaced it
+   * @param identity changes when another directory replaces this one at the same path
    * @param wasInUse whether it could still change after the walk
    */
   private record Entry(

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the scheduler how much the node's volumes can still grow, in an annotation of the Node.
+ * Writes the space that is left for volumes to an annotation of the Node, for the scheduler.
  *
  * @param node supplies the Node as the API server last had it, or empty until it is registered
  */

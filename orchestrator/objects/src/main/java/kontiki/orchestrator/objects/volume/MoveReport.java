@@ -11,7 +11,7 @@ import kontiki.base.Internal;
  */
 @Internal
 public record MoveReport(String step, State state, String message) {
-  /** The field of the request that tells the new node the HOST:PORT of the old one's kubelet. */
+  /** The request field with the HOST:PORT of the old node's kubelet. The new node reads it. */
   public static final String SOURCE = "source";
 
   /** How far a node is with its part of a phase. */
