@@ -63,7 +63,7 @@ final class MoveHistory {
   private final double faultRate;
 
   private Instant now = Instant.parse("2027-01-01T00:00:00Z");
-  private boolean hasFaults = true;
+  private boolean hasFaults;
   private int depth;
   private int completedMoves;
 
@@ -86,7 +86,6 @@ final class MoveHistory {
 
   private void createVolume(String handle) throws IOException {
     PersistentVolume volume = MoveFixtures.boundVolume(handle);
-
     versions.put(
         handle,
         new ArrayList<>(List.of(volumes.create(NodeDisk.onNode(volume, MoveFixtures.node(0))))));
@@ -119,6 +118,7 @@ final class MoveHistory {
 
   /** Runs with faults and then without. Throws AssertionError if a promise is broken. */
   void run() throws IOException {
+    hasFaults = true;
     for (int step = 0; step < STEPS; step++) {
       step();
     }

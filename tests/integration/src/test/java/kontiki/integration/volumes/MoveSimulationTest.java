@@ -3,16 +3,23 @@ package kontiki.integration.volumes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import kontiki.base.files.DurableFiles;
+import kontiki.node.kubelet.move.MoveRefusedException;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.objects.volume.MoveReport.State;
 import kontiki.orchestrator.objects.volume.VolumeMove;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -50,6 +57,33 @@ class MoveSimulationTest {
     System.out.printf("seed %d: %d histories, %d volumes moved%n", seed, histories, moves);
     assertThat(moves).isGreaterThan(histories);
     assertThat(interrupted).containsExactly(VolumeMove.Phase.values());
+  }
+
+  /** The generated histories are unlikely to have this order of events. */
+  @Test
+  void theLastPassWaitsForAPodThatMountedTheVolumeJustBeforeTheRename(@TempDir Path directory)
+      throws IOException {
+    MoveHistory cluster = new MoveHistory(seed, directory, Set.of());
+    Resource<PersistentVolume> volumes = cluster.client().resource(PersistentVolume.class);
+    String handle = "pvc-00000001";
+    VolumeMove move =
+        VolumeMove.start("n0", "n1", List.of(handle), new Random(seed))
+            .with(VolumeMove.Phase.STOPPING, "");
+    var _ = volumes.update(move.writeTo(volumes.get(handle)));
+    SimulatedNode oldNode = cluster.node("n0");
+    SimulatedNode.AgentCall<State> sync = agent -> agent.sync(handle, "").state();
+    SimulatedNode.AgentCall<Path> lastPass =
+        agent -> agent.directoryToSend(handle, move.id(), "n1", true);
+    assertThat(oldNode.call(sync)).isEqualTo(State.DONE);
+    assertThat(oldNode.disks.resolve(handle)).doesNotExist();
+
+    oldNode.inUse.add(handle);
+    assertThat(oldNode.call(sync)).isEqualTo(State.WORKING);
+    assertThatThrownBy(() -> oldNode.call(lastPass)).isInstanceOf(MoveRefusedException.class);
+
+    oldNode.inUse.clear();
+    assertThat(oldNode.call(sync)).isEqualTo(State.DONE);
+    assertThat(oldNode.call(lastPass).resolve(SimulatedNode.FILE)).hasContent("0");
   }
 
   @ParameterizedTest
